@@ -160,6 +160,15 @@ impl Sharing<'_> {
     ///
     /// If the values are too large for a link.
     pub fn share(self, release: &Target, values: &Value) -> Result<(Shared, Vec<OwnText>), Box<Diagnostic>> {
+        let (unpacked, texts) = self.unpacked(release, values)?;
+        let mut shared = compress(unpacked)?;
+        if let Some(chart) = self.chart {
+            shared.link.insert_str("v=1".len(), &format!(",{CHART}{}", chart_id(chart)));
+        }
+        Ok((shared, texts))
+    }
+
+    fn unpacked(self, release: &Target, values: &Value) -> Result<(Unpacked, Vec<OwnText>), Box<Diagnostic>> {
         let mut values = values.clone();
         let (mut texts, mut omitted) = (Vec::new(), Vec::new());
         if let Some(chart) = self.chart {
@@ -177,11 +186,7 @@ impl Sharing<'_> {
         if self.chart.is_none() {
             values = compact::without_defaults(values, Reference::built_in());
         }
-        let mut shared = compress(state_of(release, values, omitted)?)?;
-        if let Some(chart) = self.chart {
-            shared.link.insert_str("v=1".len(), &format!(",{CHART}{}", chart_id(chart)));
-        }
-        Ok((shared, texts))
+        Ok((state_of(release, values, omitted)?, texts))
     }
 }
 
@@ -237,11 +242,7 @@ pub struct Unpacked {
 ///
 /// If the values are too large for a link.
 pub fn unpacked(release: &Target, values: &Value) -> Result<Unpacked, Box<Diagnostic>> {
-    refuse_chart(&values[CHART_KEY])?;
-    let reference = Reference::built_in();
-    let mut values = values.clone();
-    let omitted = secrets::remove(&mut values, reference);
-    state_of(release, compact::without_defaults(values, reference), omitted)
+    Ok(Sharing::default().unpacked(release, values)?.0)
 }
 
 fn state_of(release: &Target, mut values: Value, omitted: Vec<String>) -> Result<Unpacked, Box<Diagnostic>> {

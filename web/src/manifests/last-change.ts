@@ -5,13 +5,13 @@ import type { File as Manifest } from "../engine/types.ts";
 import { afterPause } from "../state/pause.ts";
 import { fileKey, files, isBusy, isLastChangeAnEdit, previousFiles, touchedLines } from "../state/results.ts";
 import { highlightedSetting } from "../state/views.ts";
+import { isChecksumLine } from "../state/yaml.ts";
 import { mainWorkload } from "./purposes.ts";
 import { ALL, openFile, OVERVIEW, selectedFile } from "./selection.ts";
 
-/** A checksum only says that another object has changed. */
 function hasMoreThanChecksum(file: Manifest): boolean {
   const lines = file.text.split("\n");
-  return [...(touchedLines.peek().get(fileKey(file))?.peek() ?? [])].some((line) => !/^ *[^\s:]*checksum/.test(lines[line] ?? ""));
+  return [...(touchedLines.peek().get(fileKey(file))?.peek() ?? [])].some((line) => !isChecksumLine(lines[line] ?? ""));
 }
 
 /** Returns the file that says most about the edit: a new object, or else the open one if it has changed. */

@@ -10,7 +10,7 @@ import type { LoadedChart } from "../state/charts.ts";
 import { isWithin } from "../state/json.ts";
 import { entrances } from "../state/lint.ts";
 import { findings, hasEarlierResult, values } from "../state/results.ts";
-import { samplePasswords } from "../state/samples.ts";
+import { usedPasswords } from "../state/samples.ts";
 import { showSettings } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { markedIn, requiredIn } from "./essentials.ts";
@@ -42,9 +42,7 @@ function useGuesses(): void {
 /** Returns the fields with sample passwords. They stay after the user has replaced these. */
 function usePasswordFields(): ReadonlySet<Setting> {
   const fields = useRef(new Set<Setting>()).current;
-  const known = samplePasswords.value;
-  const used = known !== null && known.draft.release.chart === chart.value?.id ? known.used : [];
-  for (const field of ownGroup.value?.fields ?? []) if (used.some(({ path }) => isWithin(path, field.path))) fields.add(field);
+  for (const field of ownGroup.value?.fields ?? []) if (usedPasswords.value.some(({ path }) => isWithin(path, field.path))) fields.add(field);
   return fields;
 }
 

@@ -1,7 +1,7 @@
 // Finds the keys and lists that a chart's values.yaml has only as comments, such as `# className: nginx`.
-import { ask } from "../engine/client.ts";
 import type { Json, OwnChart } from "../engine/types.ts";
 import { isEmptyValue, isObject, pointer, valueAt } from "./json.ts";
+import { parseLines } from "./yaml.ts";
 
 export interface CommentedKey {
   path: string;
@@ -118,8 +118,7 @@ function findBlocks({ text, comments, values }: OwnChart): Block[] {
 }
 
 async function parseBlock({ yaml, ...key }: Block): Promise<CommentedKey> {
-  const [parsed] = await ask("parse", `example:\n  ${yaml.join("\n  ")}\n`);
-  const example = valueAt(parsed, "/example") ?? null;
+  const example = await parseLines(yaml);
   return { ...key, value: isObject(example) ? (Object.values(example)[0] ?? null) : example };
 }
 

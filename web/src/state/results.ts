@@ -14,6 +14,7 @@ import { isPreparingEdits, pendingEdits, previewOfEdit } from "./edits.ts";
 import { applyEdit, isWithin, reuse } from "./json.ts";
 import { site } from "./site.ts";
 import { sizeWarnings } from "./size-warnings.ts";
+import { computedList } from "./steady.ts";
 
 const previewFindings = signal<readonly Finding[]>([]);
 /** The findings that only `rqchart lint` has, such as those about single faults. They come later. */
@@ -23,15 +24,11 @@ export const reportedFindings = computed(() => {
   const others = [...lintFindings.value, ...sizeWarnings(withChartValues(parsedValues.value), dataBytes.value)];
   return others.length === 0 ? previewFindings.value : [...previewFindings.value, ...others];
 });
-let lastFindings: readonly Finding[] = [];
-const allFindings = computed(() => {
-  if (chart.value === null) return reportedFindings.value;
+const chartFindings = computedList(() => {
   const atValues = leadToValues(reportedFindings.value, parsedValues.value);
-  const shown = site.value?.chart === chart.value.id ? forVisitors(atValues, parsedValues.value) : atValues;
-  // The fields are drawn again whenever this list is another one.
-  if (JSON.stringify(shown) !== JSON.stringify(lastFindings)) lastFindings = shown;
-  return lastFindings;
+  return site.value?.chart === chart.value?.id ? forVisitors(atValues, parsedValues.value) : atValues;
 });
+const allFindings = computed(() => (chart.value === null ? reportedFindings : chartFindings).value);
 /** The list or map entry that the user has just added and is still filling in. What is missing in it is no mistake yet. */
 export const newEntry = signal<string | null>(null);
 export const findings = computed(() => {

@@ -3,8 +3,9 @@ import { computed, signal } from "@preact/signals";
 import type { Json } from "../engine/types.ts";
 import { chart } from "./chart.ts";
 import type { Draft } from "./draft.ts";
-import { pointer, reuse, valueAt } from "./json.ts";
+import { leafValues, valueAt } from "./json.ts";
 import { checkedDraft, values } from "./results.ts";
+import { computedList } from "./steady.ts";
 
 export const SAMPLE_BUCKET = "my-bucket";
 export const SAMPLE_HOST = "rqlite.example.com";
@@ -21,20 +22,19 @@ const SAMPLE_DOMAIN = /(^|[./@])example\.(com|net|org)(?![\w.-])/;
 const isSample = (value: Json | undefined): boolean =>
   typeof value === "string" && ([SAMPLE_BUCKET, SAMPLE_ACCOUNT, SAMPLE_ISSUER, SAMPLE_CERTIFICATE, SAMPLE_SQL, SAMPLE_ADDRESSES].includes(value) || SAMPLE_DOMAIN.test(value));
 
-function find(value: Json, keys: readonly string[]): string[] {
-  if (typeof value !== "object" || value === null) return isSample(value) ? [pointer(keys)] : [];
-  return Object.entries(value).flatMap(([key, child]) => find(child, [...keys, key]));
-}
-
 /** The sample passwords that the manifests of a draft have, with the user's value for each. The form finds them, because it knows what is masked. */
 export const samplePasswords = signal<{ draft: Draft; used: readonly { path: string; own: Json | undefined }[] } | null>(null);
 export const arePasswordsChecked = computed(() => chart.value === null || samplePasswords.value?.draft === checkedDraft.value);
 
-let last: string[] = [];
-/** The paths of all sample values. Each field reads them, so they stay the same list while they can. */
-export const samples = computed(() => {
+/** The last ones that were found for the present chart. */
+export const usedPasswords = computed(() => {
   const known = samplePasswords.value;
-  const used = known !== null && known.draft.release.chart === chart.value?.id ? known.used : [];
-  const passwords = used.filter(({ path, own }) => valueAt(values.value, path) === own).map(({ path }) => path);
-  return (last = reuse(last, [...find(values.value, []), ...passwords]));
+  return known !== null && known.draft.release.chart === chart.value?.id ? known.used : [];
+});
+
+/** The paths of all sample values. */
+export const samples = computedList(() => {
+  const texts = leafValues(values.value, "", true).filter(([, value]) => isSample(value));
+  const passwords = usedPasswords.value.filter(({ path, own }) => valueAt(values.value, path) === own);
+  return [...texts.map(([path]) => path), ...passwords.map(({ path }) => path)];
 });

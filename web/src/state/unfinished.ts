@@ -76,6 +76,9 @@ const titleOf = (path: string): string => REQUIRED[path] ?? dotted(path);
 /** The warnings about objects that Kubernetes would refuse. */
 export const refusals = computed(() => findings.value.filter(({ isRefusal, severity }) => isRefusal === true && severity === "warning"));
 
+/** A value that a link has left out is asked for once, also if its default is a sample. */
+export const openSamples = computed(() => samples.value.filter((path) => !missingValues.value.includes(path)));
+
 export const tasks = computed<readonly Task[]>(() => {
   const empty = Object.keys(REQUIRED).filter((path) => valueAt(allValues.value, path) === "");
   const wrong = [...errors.value, ...refusals.value].filter(({ path }) => !empty.includes(path));
@@ -88,7 +91,7 @@ export const tasks = computed<readonly Task[]>(() => {
     ...empty.map((path) => ({ text: TEXTS.empty(titleOf(path)), path })),
     ...wrong.map((finding) => ({ text: TEXTS.wrong(titleOf(finding.path) || (finding.inChart ?? ""), finding.line ?? null), path: finding.path, finding })),
     ...dataTasks(),
-    ...samples.value.filter((path) => !missing.includes(path)).map((path) => ({ text: TEXTS.sample(titleOf(path)), path })),
+    ...openSamples.value.map((path) => ({ text: TEXTS.sample(titleOf(path)), path })),
     ...(isPublishedWithoutPassword(allValues.value) ? [{ text: TEXTS.password, input: INPUTS.password }] : []),
   ];
 });

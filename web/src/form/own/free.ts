@@ -1,7 +1,7 @@
 // The types of values whose structure only they tell, such as YAML that the user has pasted.
-import { ask } from "../../engine/client.ts";
 import type { Json } from "../../engine/types.ts";
-import { isObject, pointer, valueAt } from "../../state/json.ts";
+import { isObject, pointer } from "../../state/json.ts";
+import { parseLines } from "../../state/yaml.ts";
 import { type Setting, titleOf, type ValueType } from "../schema.ts";
 
 /** Returns the type of something in a value. It is a text until its own value says otherwise. */
@@ -46,9 +46,7 @@ export const looksLikeYaml = (text: string): boolean => /^\s*(- |[[{]|["']?[\w./
 
 /** Returns the list or mapping in a text, which may begin with the key that it is for. Null if it has none. */
 export async function parseCollection(text: string, key: string): Promise<Json> {
-  const lines = text.split(/\r?\n/).filter((line) => line !== "---");
-  const [parsed] = await ask("parse", `pasted:\n  ${lines.join("\n  ")}\n`);
-  const whole = valueAt(parsed, "/pasted") ?? null;
+  const whole = await parseLines(text.split(/\r?\n/).filter((line) => line !== "---"));
   const value = isObject(whole) && Object.keys(whole).join() === key ? (whole[key] ?? null) : whole;
   return typeof value === "object" ? value : null;
 }

@@ -6,6 +6,7 @@ import { isSet, leafValues, valueAt } from "../../state/json.ts";
 import { allValues, checkedDraft, values } from "../../state/results.ts";
 import { samplePasswords } from "../../state/samples.ts";
 import { hasRendered, isSameResult, newLines, similarText, tryValues, withValue } from "../../state/trials.ts";
+import { isChecksumLine } from "../../state/yaml.ts";
 import { ownGroup, settingAt } from "../visible.ts";
 import { isMaskedAt } from "./masks.ts";
 
@@ -33,7 +34,7 @@ function findSamples(): Sample[] {
 /** Whether a trial with other passwords shows that the manifests have none of them. */
 function isUnused(result: Trial, trial: Trial): boolean {
   if (!hasRendered(trial)) return false;
-  const lines = newLines(result, trial).filter(({ text }) => !/^ *[^\s:]*checksum/.test(text));
+  const lines = newLines(result, trial).filter(({ text }) => !isChecksumLine(text));
   return isSameResult(result, trial) || (lines.length > 0 && lines.every(({ kind, text }) => !["Secret", "ConfigMap"].includes(kind) && REFERENCE.test(text) && !/\bvalue"?:/.test(text)));
 }
 
