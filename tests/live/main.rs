@@ -36,6 +36,7 @@ mod sql;
 mod status;
 mod stores;
 mod strain;
+mod terminal;
 mod trial;
 
 use std::process::ExitCode;
@@ -236,6 +237,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("init-restore", "{replicas: 1, storage: {ephemeral: true}}", sql::restored_rows_are_no_writes)),
     ("open", ("init-claims", TWO_CLAIMS, sql::starting_over_keeps_claims)),
     ("open", ("init-helm", "{}", sql::runs_with_helm)),
+    ("open", ("terminal", "{}", terminal::first_hour)),
     ("open", ("helm-pipeline", "{replicas: 1}", habits::helm_pipeline)),
     ("open", ("client-library", "{}", habits::client_library)),
     ("secured", ("interrupt", "{replicas: 1}", habits::watch_and_interrupt)),

@@ -30,8 +30,6 @@ impl SqlScreen for Outcome {
 
     fn warn(&mut self, _: &str) {}
 
-    fn reach_line(&mut self, _: usize) {}
-
     fn allows(&mut self, plan: &SqlPlan<'_>) -> bool {
         self.is_doubtful = plan.is_doubtful();
         true

@@ -75,7 +75,7 @@ enum Command {
     Completion(manual::CompletionArgs),
     /// Print the manual page
     #[command(hide = true)]
-    Man,
+    Man(manual::ManArgs),
     /// Print the version
     #[command(hide = true)]
     Version,
@@ -112,7 +112,7 @@ impl Cli {
             Command::PostRender(args) => post_render::run(&args),
             Command::Argocd(args) => argocd::run(&args),
             Command::Completion(args) => manual::completion(&args, Self::command()),
-            Command::Man => manual::man(Self::command()),
+            Command::Man(args) => manual::man(&args, help::grouped(Self::command())),
             Command::Version => output::print(&Self::command().render_version()).map(|()| Verdict::Fine),
         }
     }

@@ -1,14 +1,14 @@
-//! What the commands for a running release share: their flags, the connection, progress, and the question before a change.
+//! What the commands for a running release share: their flags, the connection, and progress.
 
 pub(crate) mod allow;
 pub(crate) mod change;
 mod debug;
+mod question;
 pub(crate) mod status_text;
 pub(crate) mod text;
 mod watch;
 
-use std::io::{self, IsTerminal as _, Write as _};
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
@@ -19,7 +19,9 @@ use tokio::signal;
 use crate::failure::Failure;
 use crate::flags::{ContextArgs, helm_variables};
 use crate::verdict::Verdict;
-use crate::{output, report, runtime};
+use crate::{report, runtime};
+
+pub(crate) use question::confirm;
 
 /// The variable with the password for `--user`.
 const PASSWORD: &str = "RQLITE_PASSWORD";
@@ -218,16 +220,19 @@ fn login(name: &str) -> Result<Login, Failure> {
 
 /// The megabytes that the progress bar shows, or 0 if there is none.
 static SHOWN_MEGABYTES: AtomicU64 = AtomicU64::new(0);
-/// Whether a question waits for its answer.
-static IS_ASKING: AtomicBool = AtomicBool::new(false);
 
 pub(crate) fn show(progress: Progress<'_>) {
     match progress {
         Progress::Step(text) => {
             end_bar();
-            _ = write!(io::stderr().lock(), "{}", report::printable_lines(text));
+            report::lines(text);
         }
-        Progress::Waiting(reason) => show(Progress::Step(&format!("  waiting: {reason}"))),
+        Progress::Waiting(reason) => {
+            if SHOWN_MEGABYTES.load(Ordering::Relaxed) > 0 {
+                end_bar();
+            }
+            report::show_waiting(reason);
+        }
         Progress::Copied { bytes, total, .. } => {
             let [done, all] = [bytes, total].map(|bytes| bytes / 1_000_000);
             if done > 0 && SHOWN_MEGABYTES.swap(done, Ordering::Relaxed) != done {
@@ -245,37 +250,6 @@ pub(crate) fn end_bar() {
     if SHOWN_MEGABYTES.swap(0, Ordering::Relaxed) > 0 {
         report::Progress::new("MB").end();
     }
-}
-
-/// Prints lines to standard output. Text from a cluster can't control the terminal.
-pub(crate) fn print(text: &str) -> Result<(), Failure> {
-    output::print(&report::printable_lines(text))
-}
-
-/// Asks whether to go on, unless `--yes` has answered that.
-pub(crate) async fn confirm(yes: bool) -> Result<(), Failure> {
-    if yes {
-        return Ok(());
-    }
-    if !io::stdin().is_terminal() {
-        return Err(Failure::new("nothing was changed, because there is no terminal to ask. Add --yes to go on"));
-    }
-    let is_confirmed = tokio::task::spawn_blocking(ask).await.unwrap_or(false);
-    if is_confirmed { Ok(()) } else { Err(Failure::new("nothing was changed")) }
-}
-
-/// Asks on the terminal, and blocks meanwhile.
-pub(crate) fn ask() -> bool {
-    prompt("Type yes to go on: ") == "yes"
-}
-
-fn prompt(question: &str) -> String {
-    IS_ASKING.store(true, Ordering::Relaxed);
-    report::clear_status();
-    _ = write!(io::stderr().lock(), "{question}");
-    let line = io::stdin().lines().next().and_then(Result::ok).unwrap_or_default();
-    IS_ASKING.store(false, Ordering::Relaxed);
-    line.trim().to_owned()
 }
 
 impl From<rqchart_live::Error> for Failure {

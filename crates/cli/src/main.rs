@@ -42,10 +42,10 @@ fn main() -> ExitCode {
     let result = match Cli::from_arguments() {
         Ok(Ok(cli)) => cli.run(),
         Ok(Err(error)) if error.use_stderr() => {
-            report::usage(&error.to_string());
+            report::lines(&error.to_string());
             return ExitCode::from(2);
         }
-        Ok(Err(help)) => output::print(&help.to_string()).map(|()| Verdict::Fine),
+        Ok(Err(help)) => output::print_prose(&help.to_string()).map(|()| Verdict::Fine),
         Err(failure) => Err(failure),
     };
     match result {

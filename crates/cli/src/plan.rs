@@ -5,3 +5,4 @@ pub(crate) mod kubectl;
 pub(crate) mod live;
 pub(crate) mod observed;
 pub(crate) mod side;
+pub(crate) mod text;

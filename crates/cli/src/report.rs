@@ -10,6 +10,7 @@ pub(crate) mod junit;
 mod progress;
 pub(crate) mod sarif;
 mod text;
+mod wrap;
 
 use std::io::{self, Write};
 
@@ -19,10 +20,11 @@ use crate::failure::Failure;
 use text::{BLUE, RED, Style, YELLOW};
 
 pub(crate) use checked::{Checked, Repository};
-#[cfg(feature = "live")]
-pub(crate) use progress::show_status;
 pub(crate) use progress::{Progress, clear_status, while_working};
+#[cfg(feature = "live")]
+pub(crate) use progress::{can_redraw, show_pods, show_waiting};
 pub(crate) use text::printable_lines;
+pub(crate) use wrap::Width;
 
 /// Prints findings to standard error, with the line and a caret where there is one.
 pub(crate) fn findings(findings: &[impl Clone + Into<Finding>]) {
@@ -37,6 +39,7 @@ pub(crate) fn findings_of_files(checked: &[Checked]) {
 }
 
 fn print_text(text: &str) {
+    clear_status();
     // A closed standard error changes nothing about the result.
     let _ = io::stderr().lock().write_all(text.as_bytes());
 }
@@ -47,7 +50,13 @@ pub(crate) fn finding_of(file: &str, finding: &Finding) {
 }
 
 fn print_labelled(colour: &str, label: &str, text: &str) {
-    print_text(&format!("{}: {}", Style::for_stderr().paint(colour, label), printable_lines(text)));
+    let style = Style::for_stderr();
+    print_text(&style.width.wrap(&format!("{}: {}", style.paint(colour, label), printable_lines(text))));
+}
+
+/// Prints lines without a label, such as a step or clap's message about wrong arguments.
+pub(crate) fn lines(text: &str) {
+    print_text(&Width::of_stderr().wrap(&printable_lines(text)));
 }
 
 /// Prints why the command could not run.
@@ -63,16 +72,9 @@ pub(crate) fn error(id: &str, text: &str) {
 
 /// Prints a warning about the command's work, not about values.
 pub(crate) fn warning(text: &str) {
-    clear_status();
     print_labelled(YELLOW, "warning", text);
 }
 
 pub(crate) fn note(text: &str) {
-    clear_status();
     print_labelled(BLUE, "note", text);
-}
-
-/// Prints clap's message about wrong arguments.
-pub(crate) fn usage(text: &str) {
-    print_text(&printable_lines(text));
 }

@@ -26,7 +26,7 @@ export function Outcome() {
       <strong>{judgement.text}</strong>
       {run.cause !== null && !(score.until && score.verdict === "interrupted") && `: ${run.cause}`}
       <p class="about">
-        {TEXT.simulate.numbers(run.verdict === "stuck" ? null : run.longestOutage, run.acknowledged, run.lost)}{" "}
+        {TEXT.simulate.numbers(!score.writes && !run.cutShort ? null : run.longestOutage, run.acknowledged, run.lost)}{" "}
         {run.leftOut > 0 && TEXT.simulate.notSimulated(run.leftOut)}{" "}
         {run.cutShort && TEXT.simulate.cutShort} {run.note}
       </p>

@@ -11,12 +11,12 @@ use serde_json::Value;
 use crate::failure::Failure;
 use crate::flags::{ChartArgs, FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
 use crate::input::sources::Sources;
+use crate::live::ConnectionArgs;
 use crate::live::change::{ChangeArgs, EXIT_CODES};
-use crate::live::{self, ConnectionArgs};
 use crate::plan::side::template_command;
 use crate::release::{Operation, Release, Releases};
-use crate::report;
 use crate::verdict::Verdict;
+use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(after_help = EXIT_CODES)]
@@ -128,7 +128,7 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
                     .notes()
                     .filter(|_| verdict == Verdict::Fine && !args.change.is_dry_run() && !args.hide_notes)
                 {
-                    live::print(&format!("\nNotes of the chart:\n{notes}"))?;
+                    output::print(&report::printable_lines(&format!("\nNotes of the chart:\n{notes}")))?;
                 }
                 return Ok(verdict);
             }

@@ -69,6 +69,6 @@ pub(crate) fn run(args: &BackupArgs) -> Result<Verdict, Failure> {
             let backups = release.scheduled_copies().await?;
             text::table(["COPY", "SIZE"], backups.into_iter().map(|it| [it.name, text::size(it.bytes)]))
         };
-        live::print(&result).map(|()| Verdict::Fine)
+        output::print_prose(&result).map(|()| Verdict::Fine)
     })
 }

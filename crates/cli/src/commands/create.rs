@@ -8,6 +8,7 @@ use std::path::{self, Path, PathBuf};
 
 use clap::Args;
 use rqchart::chart;
+use rqchart_core::plan::quoted;
 use rqchart_core::settings::DnsLabel;
 
 use crate::failure::Failure;
@@ -50,8 +51,24 @@ pub(crate) fn run(args: &CreateArgs) -> Result<Verdict, Failure> {
     } else {
         chart::embedded_files().map(|(path, text)| (path.to_owned(), text.to_owned())).collect()
     };
+    let summary = summary(args, &files);
     output::write_files(&args.dir, files)?;
-    Ok(Verdict::Fine)
+    output::print_prose(&summary).map(|()| Verdict::Fine)
+}
+
+/// Says what was written, and how to use it.
+fn summary(args: &CreateArgs, files: &[(String, String)]) -> String {
+    let dir = quoted(&args.dir.display().to_string());
+    let written = if args.extend {
+        let names: String = files.iter().map(|(path, _)| format!("  {path}\n")).collect();
+        format!("Wrote a chart that extends the built-in one to {dir}:\n{names}")
+    } else {
+        format!(
+            "Wrote a copy of the built-in chart to {dir}: {} files. A copy gets no later fixes, but a chart from --extend does.\n",
+            files.len()
+        )
+    };
+    format!("{written}To render it: rqchart template rqdb --chart {dir}")
 }
 
 /// Returns the name of a folder, if a chart can have it.

@@ -72,9 +72,9 @@ fn delete(args: &DeleteArgs, connection: &ConnectionArgs) -> Result<Verdict, Fai
         }
         let (name, namespace) = (&args.release, cluster.namespace());
         if !deletion.hooks.is_empty() {
-            live::print(&format!("These hooks run:\n{}", list(&deletion.hooks)))?;
+            output::print_prose(&format!("These hooks run:\n{}", list(&deletion.hooks)))?;
         }
-        live::print(&format!("This deletes {name} in {namespace}:\n{}{kept}", list(&deletion.deleted)))?;
+        output::print_prose(&format!("This deletes {name} in {namespace}:\n{}{kept}", list(&deletion.deleted)))?;
         deletion.shared.iter().for_each(|sentence| report::note(sentence));
         if let Some(backup) = &deletion.awaited_backup {
             report::warning(&format!(
@@ -96,6 +96,6 @@ fn delete(args: &DeleteArgs, connection: &ConnectionArgs) -> Result<Verdict, Fai
         } else {
             ""
         };
-        output::print(&format!("Deleted {name}.{hint}\n")).map(|()| Verdict::Fine)
+        output::print_prose(&format!("Deleted {name}.{hint}\n")).map(|()| Verdict::Fine)
     })
 }

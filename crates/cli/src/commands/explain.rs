@@ -44,7 +44,7 @@ pub(crate) fn run(args: &ExplainArgs) -> Result<Verdict, Failure> {
         search_custom(reference, CUSTOM, &query.to_lowercase(), &mut found);
         found.extend(search(&query, ids::all()));
         if found.len() > 1 {
-            output::print(&list(&found))?;
+            output::print_prose(&list(&found))?;
             return Ok(Verdict::Fine);
         }
         topics.extend(found.into_iter().map(|(topic, _)| topic));
@@ -53,7 +53,9 @@ pub(crate) fn run(args: &ExplainArgs) -> Result<Verdict, Failure> {
         return Err(unknown(reference, &query));
     }
     let defaults = values::file("", chart.own_values().unwrap_or_default().as_bytes()).into_values();
-    output::print(&topics.iter().map(|topic| describe(reference, &defaults, topic)).collect::<Vec<_>>().join("\n"))?;
+    output::print_prose(
+        &topics.iter().map(|topic| describe(reference, &defaults, topic)).collect::<Vec<_>>().join("\n"),
+    )?;
     Ok(Verdict::Fine)
 }
 

@@ -6,11 +6,14 @@ use clap::{Args, Subcommand, ValueEnum};
 use rqchart::Manifest;
 use rqchart::plan::state;
 use rqchart_core::plan::SetRole;
-use rqchart_live::{Cluster, Revision, RevisionStatus};
+use rqchart_live::{Cluster, Revision, RevisionStatus, Timestamp};
+use serde::{Serialize, Serializer};
 use serde_json::json;
 
 use crate::failure::Failure;
-use crate::live::{self, ClusterArgs, Format, text};
+use crate::live::text::{self, Detail, cell};
+use crate::live::{self, ClusterArgs, Format};
+use crate::report::Width;
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -67,35 +70,66 @@ struct RevisionArgs {
     cluster: ClusterArgs,
 }
 
+/// A revision in the output of `history`.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Row {
+    revision: u32,
+    #[serde(serialize_with = "whole_seconds")]
+    time: Timestamp,
+    status: RevisionStatus,
+    replicas: Option<u32>,
+    image: Option<String>,
+    description: String,
+    failure: Option<String>,
+    paused: bool,
+    chart: Option<String>,
+    chart_source: Option<String>,
+}
+
+fn whole_seconds<S: Serializer>(time: &Timestamp, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(&Detail::Full.time(*time))
+}
+
+impl Row {
+    fn new(revision: Revision) -> Self {
+        let objects = revision.objects();
+        let paused = objects.iter().any(Manifest::is_paused);
+        let voters = state(&objects).sets.into_iter().find(|set| matches!(set.role, SetRole::Voters { .. }));
+        let (replicas, image) = voters.map(|set| (if paused { Some(0) } else { set.replicas }, set.image)).unzip();
+        let (chart, chart_source) = (revision.chart_label(), revision.chart_source().map(str::to_owned));
+        let Revision { number, time, status, description, failure, .. } = revision;
+        let replicas = replicas.flatten();
+        Self { revision: number, time, status, replicas, image, description, failure, paused, chart, chart_source }
+    }
+
+    fn cells(&self, detail: Detail) -> [String; 7] {
+        let failure = self.failure.as_ref().and_then(|text| text.lines().next()).map(|line| format!(": {line}"));
+        [
+            self.revision.to_string(),
+            detail.time(self.time),
+            cell(json!(self.status).as_str()),
+            if self.paused { "paused".to_owned() } else { cell(self.replicas) },
+            cell(self.image.as_ref().map(|image| detail.image(image))),
+            cell(self.chart.as_ref()),
+            format!("{}{}", self.description, failure.unwrap_or_default()),
+        ]
+    }
+}
+
 pub(crate) fn history(args: &HistoryArgs) -> Result<Verdict, Failure> {
     args.cluster.run(async |cluster| {
         let history = read(&cluster, &args.cluster).await?;
-        let hidden = args.max.map_or(0, |max| history.len().saturating_sub(max.get()));
-        let has_own_chart = history.iter().any(Revision::has_own_chart);
-        let rows = history.into_iter().skip(hidden).map(|revision| {
-            let objects = revision.objects();
-            let is_paused = objects.iter().any(Manifest::is_paused);
-            let voters = state(&objects).sets.into_iter().find(|set| matches!(set.role, SetRole::Voters { .. }));
-            let (replicas, image) = voters.map(|set| (if is_paused { Some(0) } else { set.replicas }, set.image)).unzip();
-            let (chart, source) = (revision.chart_label(), revision.chart_source().map(str::to_owned));
-            let Revision { number, time, status, description, failure, .. } = revision;
-            let time = time.strftime("%FT%TZ").to_string();
-            json!({ "revision": number, "time": time, "status": status, "replicas": replicas, "image": image, "description": description, "failure": failure, "paused": is_paused, "chart": chart, "chartSource": source })
-        });
-        if args.output == Format::Json {
-            return output::print(&report::json::indented(&rows.collect::<Vec<_>>())).map(|()| Verdict::Fine);
-        }
-        let cells = rows.map(|row| {
-            let cell = |key: &str| row[key].as_str().map_or_else(|| row[key].to_string(), str::to_owned);
-            let mut cells = ["revision", "time", "status", "replicas", "image", "chart", "description"].map(cell);
-            if row["paused"] == true {
-                "paused".clone_into(&mut cells[3]);
-            }
-            cells[6].extend(row["failure"].as_str().and_then(|text| text.lines().next()).map(|line| format!(": {line}")));
-            cells
-        });
+        let older = args.max.map_or(0, |max| history.len().saturating_sub(max.get()));
+        let hidden: &[_] = if history.iter().any(Revision::has_own_chart) { &[] } else { &["CHART"] };
+        let rows: Vec<_> = history.into_iter().skip(older).map(Row::new).collect();
         let head = ["REVISION", "TIME", "STATUS", "REPLICAS", "IMAGE", "CHART", "DESCRIPTION"];
-        output::print(&text::table_without((!has_own_chart).then_some("CHART"), head, cells)).map(|()| Verdict::Fine)
+        let table = |detail| text::table_without(hidden, head, rows.iter().map(|row| row.cells(detail)));
+        let text = match args.output {
+            Format::Json => report::json::indented(&rows),
+            Format::Text => Detail::fitting(Width::of_stdout(), table),
+        };
+        output::print(&text).map(|()| Verdict::Fine)
     })
 }
 

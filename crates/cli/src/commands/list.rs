@@ -5,8 +5,9 @@ use rqchart_live::ReleaseSummary;
 use serde_json::json;
 
 use crate::failure::Failure;
-use crate::live::text::{self, cell};
+use crate::live::text::{self, Detail, cell};
 use crate::live::{ConnectionArgs, Format};
+use crate::report::Width;
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -43,8 +44,12 @@ pub(crate) fn run(args: &ListArgs) -> Result<Verdict, Failure> {
             (Format::Json, false) => report::json::indented(&releases),
             (Format::Text, true) => names().map(|name| report::printable_lines(name)).collect(),
             (Format::Text, false) => {
-                let hidden = releases.iter().all(|release| !release.has_own_chart).then_some("CHART");
-                let table = text::table_without(hidden, head, releases.iter().map(row));
+                let has_own_chart = releases.iter().any(|release| release.has_own_chart);
+                let table = Detail::fitting(Width::of_stdout(), |detail| {
+                    let mut hidden = Vec::from_iter((!has_own_chart).then_some("CHART"));
+                    hidden.extend((detail == Detail::Short && !args.all_namespaces).then_some("NAMESPACE"));
+                    text::table_without(&hidden, head, releases.iter().map(|release| row(release, detail)))
+                });
                 table.split_inclusive('\n').skip(args.no_headers.into()).collect()
             }
         };
@@ -52,15 +57,15 @@ pub(crate) fn run(args: &ListArgs) -> Result<Verdict, Failure> {
     })
 }
 
-fn row(release: &ReleaseSummary) -> [String; 9] {
+fn row(release: &ReleaseSummary, detail: Detail) -> [String; 9] {
     [
         release.name.clone(),
         release.namespace.clone(),
         cell(release.revision),
-        cell(release.updated.map(|time| time.strftime("%FT%TZ"))),
+        cell(release.updated.map(|time| detail.time(time))),
         cell(json!(release.status).as_str()),
         format!("{}/{}", release.ready_replicas, release.replicas),
-        cell(release.image.as_ref()),
+        cell(release.image.as_ref().map(|image| detail.image(image))),
         cell(release.managed_by.as_ref()),
         cell(release.chart.as_ref()),
     ]

@@ -1,13 +1,16 @@
 //! `rqchart plan`: what a change does to a running cluster, and how to make it safely.
 
+use std::path::Path;
+
 use clap::{Args, ValueEnum};
 use rqchart::Manifest;
 use rqchart::internal::{SecretSearch, planned_sets};
 use rqchart::plan::{self, text};
 use rqchart_core::internal::{PlannedSet, script_for_sets};
-use rqchart_core::plan::{ChartChange, KubeContext, Plan, Source, Sources, Verdict as PlanVerdict};
+use rqchart_core::plan::{ChartChange, KubeContext, Plan, Source, Sources, Verdict as PlanVerdict, quoted};
 use rqchart_core::release::KubeVersion;
 use rqchart_core::rules::elsewhere::OUTDATED_SCRIPTS;
+use rqchart_core::settings::DnsLabel;
 
 use crate::failure::Failure;
 use crate::flags::{ContextArgs, FindingArgs, PlaceArgs, ValueArgs, helm_variables};
@@ -132,6 +135,7 @@ fn kube_version(args: &PlanArgs) -> Result<KubeVersion, Failure> {
 
 /// Reads OLD and NEW. With `--from-cluster` there is no OLD yet.
 fn read_sides(args: &PlanArgs) -> Result<(Option<Side>, Side), Failure> {
+    refuse_release_name(args)?;
     let (old, new) = match (args.from_cluster, &args.old, &args.new) {
         (true, new, None) => (None, new),
         (true, Some(_), Some(_)) => {
@@ -153,6 +157,24 @@ fn read_sides(args: &PlanArgs) -> Result<(Option<Side>, Side), Failure> {
         old.check_content("OLD", Some(&new))?;
     }
     Ok((old, new))
+}
+
+/// Says what to type if the first argument is the name of a release, as it is for `apply`.
+fn refuse_release_name(args: &PlanArgs) -> Result<(), Failure> {
+    let is_name = |name: &&String| DnsLabel::new(name.as_str()).is_some() && !Path::new(name).exists();
+    let Some(name) = args.old.as_ref().filter(is_name).filter(|_| args.release.is_none()) else { return Ok(()) };
+    let flags = if args.from_cluster { "-r" } else { "--from-cluster -r" };
+    let mut example = format!("rqchart plan --from-cluster -r {name}");
+    example.extend(args.place.namespace.iter().map(|namespace| format!(" -n {}", quoted(namespace))));
+    example.extend(args.new.iter().map(|new| format!(" {}", quoted(new))));
+    example.extend(args.values.files.iter().map(|file| format!(" -f {}", quoted(file))));
+    if args.new.is_none() && args.values.files.is_empty() {
+        example.push_str(" -f values.yaml");
+    }
+    Err(Failure::list(&[
+        format!("there is no file or folder {name}. If it is a release, write {flags} before its name, as in:"),
+        example,
+    ]))
 }
 
 /// The objects before and after a change.
@@ -256,7 +278,7 @@ fn format_plan(
         step.use_context(context);
     }
     match format {
-        PlanFormat::Text => report::printable_lines(&text::plain(&plan)),
+        PlanFormat::Text => crate::plan::text::for_stdout(&plan),
         PlanFormat::Markdown => report::printable_lines(&text::markdown(&plan)),
         PlanFormat::Script => report::printable_lines(&script_for_sets(&plan, context, &sets())),
         PlanFormat::Json => report::json::indented(&plan),

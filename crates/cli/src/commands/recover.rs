@@ -43,7 +43,7 @@ pub(crate) fn run(args: &RecoverArgs) -> Result<Verdict, Failure> {
             _ if !args.lost_node.is_empty() => release.prepare_node_loss(&args.lost_node).await?,
             _ => release.prepare_recovery(args.survivor.as_deref()).await?,
         };
-        live::print(&proposal(&recovery))?;
+        output::print_prose(&proposal(&recovery))?;
         live::confirm(args.yes).await?;
         let subject = match &args.rebuild {
             Some(pod) => format!("{pod}-before-rebuild"),
@@ -51,7 +51,7 @@ pub(crate) fn run(args: &RecoverArgs) -> Result<Verdict, Failure> {
         };
         let mut rows = release.recover(&recovery, &release.name_for_saved(Path::new(""), &subject)).await?;
         let status = if rows.not_compared.is_empty() { None } else { Some(release.status().await?) };
-        output::print(&match status.filter(|status| status.pods.iter().any(|pod| !pod.is_ready)) {
+        output::print_prose(&match status.filter(|status| status.pods.iter().any(|pod| !pod.is_ready)) {
             Some(status) => {
                 rows.not_compared.retain(|it| status.pods.iter().any(|pod| pod.name == it.pod && pod.is_ready));
                 let equal = text::comparison(&rows);

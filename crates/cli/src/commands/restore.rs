@@ -7,8 +7,8 @@ use rqchart_live::Source;
 
 use crate::failure::Failure;
 use crate::live::{self, ClusterArgs, text};
-use crate::report;
 use crate::verdict::Verdict;
+use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("source").required(true))]
@@ -74,7 +74,7 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
             report::warning("the backup has no table");
         }
         restore.content.warnings().iter().for_each(|warning| report::warning(warning));
-        live::print(&lines.join("\n"))?;
+        output::print_prose(&lines.join("\n"))?;
         let migration = release.migration_command().await?;
         live::confirm(args.yes).await?;
         let saved = release.restore(&restore, &save_as).await?;
@@ -87,7 +87,7 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
             done.push_str("\nNo hook has run. If the backup is older than the application's last migration, ");
             done.push_str(&format!("run the hooks of an upgrade:\n  {command}"));
         }
-        live::print(&done).map(|()| Verdict::Fine)
+        output::print_prose(&done).map(|()| Verdict::Fine)
     })
 }
 

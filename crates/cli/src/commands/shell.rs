@@ -88,12 +88,10 @@ async fn run_console(release: &Release, lines: &str, input: SqlInput, mut screen
     let endpoint = release.sql_endpoint(input).await?;
     let (greeting, prompt) = endpoint.greeting_and_prompt();
     let mut console = SqlConsole::new(endpoint);
-    screen.print(&greeting);
     let result = if screen.is_terminal {
-        screen.print("End each statement with a semicolon.\n");
+        output::print_prose(&format!("{greeting}End each statement with a semicolon."))?;
         terminal::run(&mut console, &prompt, &mut screen).await
     } else {
-        screen.prompt = prompt;
         console.run(lines, input, &mut screen).await.map_err(Failure::from)
     };
     let closed = console.session.close().await;
@@ -104,10 +102,6 @@ async fn run_console(release: &Release, lines: &str, input: SqlInput, mut screen
         report::failure(&Failure::new(format!("{failures}, so --bail has stopped the input")));
         return screen.failure.map_or(Ok(Verdict::Findings), Err);
     }
-    if !lines.lines().next_back().is_some_and(SqlInput::is_exit) {
-        screen.reach_line(lines.split('\n').count() + 1);
-    }
-    screen.print("bye~\n");
     if let Some(failures) = failures {
         report::warning(&format!("{failures}. Add --bail to stop at the first failure, and to exit with 1"));
     }

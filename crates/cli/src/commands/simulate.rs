@@ -13,6 +13,7 @@ use crate::failure::Failure;
 use crate::flags::{ReleaseArgs, ValueArgs};
 use crate::input::files;
 use crate::release::{Operation, Releases};
+use crate::report::Width;
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -68,7 +69,7 @@ pub(crate) fn run(args: &SimulateArgs) -> Result<Verdict, Failure> {
         let scenarios = named(&simulator);
         let width = scenarios.iter().map(|scenario| scenario.name.len()).max().unwrap_or(0);
         let line = |scenario: &Scenario| format!("{:<width$}  {}\n", scenario.name, scenario.about);
-        output::print(&scenarios.iter().map(line).collect::<String>())?;
+        output::print_prose(&scenarios.iter().map(line).collect::<String>())?;
         return Ok(Verdict::Fine);
     }
     if let Some(faults) = args.faults {
@@ -82,9 +83,11 @@ pub(crate) fn run(args: &SimulateArgs) -> Result<Verdict, Failure> {
             let runs: Vec<_> = scenarios.iter().zip(&traces).map(score).collect();
             let release = format!("{} --namespace {}", topology.release, topology.namespace);
             let uncounted = (scenarios == builtin(&simulator)).then(|| uncounted(&simulator, args.seed));
-            table(&runs) + &repairs(&runs, &release) + &uncounted.unwrap_or_default()
+            Width::of_stdout().wrap(&(table(&runs) + &repairs(&runs, &release) + &uncounted.unwrap_or_default()))
         }
-        TraceFormat::Timeline => traces.iter().map(Trace::timeline).collect::<Vec<_>>().join("\n"),
+        TraceFormat::Timeline => {
+            Width::of_stdout().wrap(&traces.iter().map(Trace::timeline).collect::<Vec<_>>().join("\n"))
+        }
         TraceFormat::Json => format!("{:#}\n", json!({ "traces": traces })),
         TraceFormat::Svg => match &traces[..] {
             [trace] => trace.svg(),
@@ -117,8 +120,8 @@ fn search(simulator: &Simulator, faults: u32, args: &SimulateArgs) -> Result<Ver
     progress.end();
     let timelines = || search.worst.iter().map(|found| simulator.play(&found.scenario, args.seed).timeline());
     output::print(&match args.output {
-        TraceFormat::Table => summary(&search),
-        TraceFormat::Timeline => timelines().collect::<Vec<_>>().join("\n"),
+        TraceFormat::Table => Width::of_stdout().wrap(&summary(&search)),
+        TraceFormat::Timeline => Width::of_stdout().wrap(&timelines().collect::<Vec<_>>().join("\n")),
         TraceFormat::Json => format!("{:#}\n", json!(search)),
         TraceFormat::Svg => return Err(Failure::new("a picture shows one scenario, not a search")),
     })?;
@@ -187,6 +190,7 @@ fn read(name: &str, text: &[u8], simulator: &Simulator) -> Option<Scenario> {
 fn table(runs: &[(&Trace, Score)]) -> String {
     let outage = |(trace, score): &(&Trace, Score)| match score.until {
         Some(until) => until.in_words().to_owned(),
+        None if trace.ends_without_writes() => "until repaired".to_owned(),
         None => simulate::seconds(trace.longest_outage),
     };
     let width = runs.iter().map(|(trace, _)| trace.scenario.len()).max().unwrap_or(0).max(8);

@@ -9,6 +9,7 @@ use serde::Serialize;
 
 use crate::failure::Failure;
 use crate::live::{ClusterArgs, Format, status_text, text};
+use crate::report::Width;
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -76,7 +77,7 @@ async fn show(args: &StatusArgs, cluster: &Cluster, before: &str) -> Result<Verd
     };
     let text = match args.output {
         Format::Text if releases.is_empty() && reports.is_empty() => "No namespace has a release.\n".to_owned(),
-        Format::Text => reports.iter().map(screen).collect::<Vec<_>>().join("\n"),
+        Format::Text => Width::of_stdout().wrap(&reports.iter().map(screen).collect::<Vec<_>>().join("\n")),
         Format::Json if args.all_namespaces => report::json::indented(&reports),
         Format::Json => reports.iter().map(report::json::indented).collect(),
     };

@@ -66,7 +66,7 @@ pub(crate) fn run(args: &TestArgs) -> Result<Verdict, Failure> {
             report::note(&format!("the test leaves out {}", trial.left_out.join(", ")));
         }
         let show: fn(&CaseResult) = match args.output {
-            Format::Text => |result| _ = live::print(&line(result)),
+            Format::Text => |result| _ = output::print_prose(&line(result)),
             Format::Junit => |result| live::show(Progress::Step(&line(result))),
         };
         let results = live::until_interrupted(cluster.run_trial(&trial, show)).await;

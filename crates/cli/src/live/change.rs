@@ -7,15 +7,18 @@ use std::path::PathBuf;
 use clap::Args;
 use rqchart::connect;
 use rqchart::plan::text;
+use rqchart_core::diagnostic::closest;
 use rqchart_live::{
     ApplyOptions, Change, Cluster, Desired, FirstCopy, Obstacle, Problem, ProblemKind, Proposal, Revision, Status,
     Unfinished, WorkloadStatus,
 };
 
-use super::{allow, ask, confirm, end_bar, name_cluster, print, prompt};
+use super::question::{ask, confirm, declined, prompt};
+use super::{allow, end_bar, name_cluster};
 use crate::failure::Failure;
-use crate::report;
+use crate::output::{self, print_prose};
 use crate::verdict::Verdict;
+use crate::{plan, report};
 
 pub(crate) const EXIT_CODES: &str = "If the command is interrupted, run it again.\n\n\
     Exit codes: 0 done, 1 refused by a preflight check, 2 could not run or a step has failed, 3 another tool manages the release.";
@@ -75,7 +78,7 @@ impl ChangeArgs {
         let backup = cluster.download_first_copy(desired, Some(name).filter(|name| *name != "latest")).await?;
         end_bar();
         if backup.was_loaded {
-            print(&format!("An earlier run has loaded {}, so it isn't loaded again.\n", backup.name))?;
+            print_prose(&format!("An earlier run has loaded {}, so it isn't loaded again.\n", backup.name))?;
             return Ok(self
                 .run(cluster, desired, self.options(false), None, false)
                 .await?
@@ -83,7 +86,7 @@ impl ChangeArgs {
         }
         backup.content.warnings().iter().for_each(|warning| report::warning(warning));
         let content = super::text::content(&backup.content);
-        print(&format!(
+        print_prose(&format!(
             "{} is good: {content}. The new release starts with it, and is closed to clients until then.\n",
             backup.name
         ))?;
@@ -154,7 +157,7 @@ impl ChangeArgs {
         };
         end_bar();
         if let Some(backup) = backup {
-            print(&format!("Restored: each node has the rows of {}.", backup.name))?;
+            print_prose(&format!("Restored: each node has the rows of {}.", backup.name))?;
         }
         report_success(cluster, desired, deployed.change.as_deref(), &deployed.revision).await.map(Some)
     }
@@ -178,11 +181,14 @@ impl ChangeArgs {
         if let Some(verdict) = show(cluster, desired, change)? {
             return Ok(Break(Some(verdict)));
         }
+        if change.is_install() {
+            Box::pin(name_other_releases(cluster, desired.release())).await;
+        }
         if self.dry_run {
-            print("\nAll preflight checks have passed. Nothing was changed, because this is a dry run.")?;
+            print_prose("\nAll preflight checks have passed. Nothing was changed, because this is a dry run.")?;
             return Ok(Break(Some(Verdict::Fine)));
         }
-        print("\n")?;
+        print_prose("\n")?;
         let is_confirmed = self.yes || change.plan.steps.is_empty() && !self.take_over;
         if is_confirmed || !offers_keep || !io::stdin().is_terminal() {
             return confirm(is_confirmed).await.map(Continue);
@@ -191,7 +197,7 @@ impl ChangeArgs {
         match tokio::task::spawn_blocking(|| prompt(question)).await.as_deref() {
             Ok("yes") => Ok(Continue(())),
             Ok("keep") => Ok(Break(None)),
-            _ => Err(Failure::new("nothing was changed")),
+            _ => Err(declined()),
         }
     }
 }
@@ -202,36 +208,51 @@ type Answer = ControlFlow<Option<Verdict>>;
 fn show_unfinished(unfinished: &Unfinished) -> Result<(), Failure> {
     let steps: String = unfinished.steps.iter().map(|step| format!("  - {step}\n")).collect();
     let first = if unfinished.is_desired { "" } else { " They come before any other change." };
-    print(&format!("Revision {} was interrupted, and these steps are left.{first}\n{steps}", unfinished.revision))
+    print_prose(&format!("Revision {} was interrupted, and these steps are left.{first}\n{steps}", unfinished.revision))
 }
 
 /// Prints the plan. Returns a verdict if it can't be applied.
 fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<Verdict>, Failure> {
     let release = format!("{} in {}", desired.release(), cluster.namespace());
     if let Some(owner) = &change.owner {
-        print(&format!(
-            "{owner} manages {release}, so rqchart changes nothing. This is the way with {owner}:\n\n{}\n\
-             If {owner} has only left its marks behind, add --take-over.",
-            text::plain(&change.plan)
+        print_prose(&format!(
+            "{owner} manages {release}, so rqchart changes nothing. This is the way with {owner}:\n\n"
         ))?;
+        output::print(&plan::text::for_stdout(&change.plan))?;
+        print_prose(&format!("\nIf {owner} has only left its marks behind, add --take-over."))?;
         return Ok(Some(Verdict::NeedsSteps));
     }
-    print(&format!("Plan for {release}\n{}", text::direct(&change.plan)))?;
+    print_prose(&format!("Plan for {release}\n{}", text::direct(&change.plan)))?;
     let risks: String =
         desired.features().iter().filter(|it| it.is_risk).map(|it| format!("  ! {}\n", it.text)).collect();
     if change.is_install() && !risks.is_empty() {
-        print(&format!("\nBefore it gets production data:\n{risks}"))?;
+        print_prose(&format!("\nBefore it gets production data:\n{risks}"))?;
     }
     change.warnings.iter().for_each(|warning| report::warning(warning));
     if change.obstacles.is_empty() {
         return Ok(None);
     }
-    print("\n")?;
+    print_prose("\n")?;
     for Obstacle { id, message, can_be_allowed, .. } in &change.obstacles {
         let hint = if *can_be_allowed { format!("\n  hint: to go on anyway, add --allow {id}") } else { String::new() };
         report::error(id, &format!("{message}{hint}"));
     }
-    print("Nothing was changed.").map(|()| Some(Verdict::Findings))
+    print_prose("Nothing was changed.").map(|()| Some(Verdict::Findings))
+}
+
+/// Names the releases that the namespace has besides a new one, whose name may be a typo.
+async fn name_other_releases(cluster: &Cluster, name: &str) {
+    const MAX_NAMES: usize = 10;
+    let releases = cluster.list(false).await.unwrap_or_default(); // the install doesn't depend on it
+    let others: Vec<_> = releases.iter().map(|release| release.name.as_str()).filter(|other| *other != name).collect();
+    let names = match others.len() {
+        0 => return,
+        ..=MAX_NAMES => others.join(", "),
+        count => format!("{} and {} more", others[..MAX_NAMES].join(", "), count - MAX_NAMES),
+    };
+    let guess = closest(name, others.iter().copied()).map(|other| format!(". Did you mean {other}?"));
+    let (namespace, guess) = (cluster.namespace(), guess.unwrap_or_default());
+    report::note(&format!("{name} is a new release. The namespace {namespace} already has {names}{guess}"));
 }
 
 /// Prints the result, and whether backups arrive in a new or changed store.
@@ -242,18 +263,18 @@ async fn report_success(
     revision: &Revision,
 ) -> Result<Verdict, Failure> {
     end_bar();
-    print(&summary(desired, revision, cluster.query_user(desired.objects()).await.as_deref()))?;
+    print_prose(&summary(desired, revision, cluster.query_user(desired.objects()).await.as_deref()))?;
     for check in Box::pin(cluster.check_backup_stores(desired, change)).await {
-        if check.has_failed { report::warning(&check.message) } else { print(&check.message)? }
+        if check.has_failed { report::warning(&check.message) } else { print_prose(&check.message)? }
     }
     let Status { problems, workloads, .. } = status(cluster, desired).await;
     if !problems.is_empty() {
-        print(&format!("\nrqchart status reports:\n{}", super::status_text::list(&Vec::from_iter(&problems))))?;
+        print_prose(&format!("\nrqchart status reports:\n{}", super::status_text::list(&Vec::from_iter(&problems))))?;
     }
     let unready = |it: &WorkloadStatus| Some(format!("  {}/{}: {}\n", it.kind, it.name, it.reason.as_ref()?));
     let unready: String = workloads.iter().filter_map(unready).collect();
     if !unready.is_empty() {
-        print(&format!(
+        print_prose(&format!(
             "\nThe application isn't ready yet:\n{unready}rqchart status shows it later, and --wait waits for it."
         ))?;
     }

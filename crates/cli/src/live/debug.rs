@@ -22,6 +22,7 @@ impl Subscriber for Printer {
     fn event(&self, event: &Event<'_>) {
         let mut text = String::new();
         event.record(&mut |_: &Field, value: &dyn fmt::Debug| text.push_str(&format!("{value:?}")));
+        crate::report::clear_status();
         _ = writeln!(io::stderr().lock(), "debug: {:.3} {}", Timestamp::now(), printable(&text));
     }
 

@@ -2,16 +2,18 @@
 
 pub(crate) use rqchart_core::capacity::size_text as size;
 use rqchart_core::diagnostic::printable;
-use rqchart_live::{Comparison, Content, Difference, TableDifference};
+use rqchart_live::{Comparison, Content, Difference, TableDifference, Timestamp};
+
+use crate::report::Width;
 
 /// Returns rows with aligned columns.
 pub(crate) fn table<const N: usize>(head: [&str; N], rows: impl Iterator<Item = [String; N]>) -> String {
-    table_without(None, head, rows)
+    table_without(&[], head, rows)
 }
 
-/// Returns a [`table`] that may lack the column with a title.
+/// Returns a [`table`] that lacks the columns with some titles.
 pub(crate) fn table_without<const N: usize>(
-    title: Option<&str>,
+    titles: &[&str],
     head: [&str; N],
     rows: impl Iterator<Item = [String; N]>,
 ) -> String {
@@ -20,11 +22,43 @@ pub(crate) fn table_without<const N: usize>(
     let widths: [usize; N] =
         std::array::from_fn(|column| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0));
     let line = |row: &[String; N]| {
-        let cells: String =
-            (0..N).filter(|at| Some(head[*at]) != title).map(|at| format!("{:1$}  ", row[at], widths[at])).collect();
+        let columns = (0..N).filter(|at| !titles.contains(&head[*at]));
+        let cells: String = columns.map(|at| format!("{:1$}  ", row[at], widths[at])).collect();
         format!("{}\n", cells.trim_end())
     };
     rows.iter().map(line).collect()
+}
+
+/// How much a table of releases or revisions says in a cell.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Detail {
+    Full,
+    /// For a terminal that is too narrow.
+    Short,
+}
+
+impl Detail {
+    /// Returns the full table if it fits, and the short one otherwise.
+    pub(crate) fn fitting(width: Width, table: impl Fn(Self) -> String) -> String {
+        let full = table(Self::Full);
+        if width.fits(&full) { full } else { width.wrap(&table(Self::Short)) }
+    }
+
+    /// The short form has no year and no seconds.
+    pub(crate) fn time(self, time: Timestamp) -> String {
+        time.strftime(if self == Self::Full { "%FT%TZ" } else { "%b %d %H:%MZ" }).to_string()
+    }
+
+    /// The short form is the tag, or else the start of the digest.
+    pub(crate) fn image(self, image: &str) -> String {
+        let name = image.rsplit('/').next().unwrap_or(image);
+        let (tagged, digest) = name.split_once('@').unwrap_or((name, name));
+        match (self, tagged.split_once(':')) {
+            (Self::Full, _) => image.to_owned(),
+            (Self::Short, Some((_, tag))) => tag.to_owned(),
+            (Self::Short, None) => digest.chars().take(14).collect(),
+        }
+    }
 }
 
 /// Returns a number with its noun: `1 row`, `2 rows`.
@@ -101,6 +135,25 @@ mod tests {
             [1, 999, 1000, 1_560_000, 250_000_000].map(size),
             ["1 byte", "999 bytes", "1.0 kB", "1.5 MB", "250 MB"]
         );
+    }
+
+    #[test]
+    fn a_narrow_terminal_gets_short_cells() {
+        let images =
+            ["registry:5000/rqlite/rqlite:10.2.7", "rqlite:9.4.5@sha256:0123456789ab", "a/b@sha256:0123456789ab"];
+        let show = |detail: Detail| {
+            table(
+                ["TIME", "IMAGE"],
+                images.into_iter().map(|it| [detail.time(Timestamp::UNIX_EPOCH), detail.image(it)]),
+            )
+        };
+        assert_eq!(
+            Detail::fitting(Width(Some(40)), show),
+            "TIME           IMAGE\nJan 01 00:00Z  10.2.7\nJan 01 00:00Z  9.4.5\nJan 01 00:00Z  sha256:0123456\n"
+        );
+        for width in [None, Some(80)] {
+            assert!(Detail::fitting(Width(width), show).contains(&format!("1970-01-01T00:00:00Z  {}", images[0])));
+        }
     }
 
     #[test]

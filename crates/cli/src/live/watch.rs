@@ -1,14 +1,13 @@
 //! Accompanies work that changes a release: shows the pods while it takes long, and releases its lock after Ctrl-C.
 
 use std::collections::BTreeMap;
-use std::io::{self, IsTerminal as _};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use rqchart_live::Cluster;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::{IS_ASKING, SHOWN_MEGABYTES, until_interrupted};
+use super::{SHOWN_MEGABYTES, question, until_interrupted};
 use crate::failure::Failure;
 use crate::report;
 
@@ -18,7 +17,7 @@ const ENDING: Duration = Duration::from_secs(60);
 
 /// On a terminal, shows the time and the pods while a release is locked. It never returns.
 pub(super) async fn show_pods(cluster: &Cluster, is_wanted: bool) -> std::convert::Infallible {
-    if !is_wanted || !io::stderr().is_terminal() || std::env::var_os("TERM").is_some_and(|name| name == "dumb") {
+    if !is_wanted || !report::can_redraw() {
         return std::future::pending().await;
     }
     let mut start = Instant::now();
@@ -30,9 +29,9 @@ pub(super) async fn show_pods(cluster: &Cluster, is_wanted: bool) -> std::conver
         };
         // A step may have deleted the StatefulSet, and the work itself reports failures.
         let states = async { cluster.release(Some(&name)).await?.pod_states().await }.await.unwrap_or_default();
-        let is_free = !IS_ASKING.load(Ordering::Relaxed) && SHOWN_MEGABYTES.load(Ordering::Relaxed) == 0;
+        let is_free = !question::is_asking() && SHOWN_MEGABYTES.load(Ordering::Relaxed) == 0;
         if is_free && !cluster.locked_releases().is_empty() {
-            report::show_status(&lines(start.elapsed().as_secs(), states));
+            report::show_pods(&lines(start.elapsed().as_secs(), states));
         }
     }
 }

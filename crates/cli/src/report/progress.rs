@@ -1,8 +1,8 @@
 //! Progress on terminals, while a command works.
 
 use std::io::{self, IsTerminal, Write};
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::{Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
@@ -57,23 +57,55 @@ pub(crate) fn while_working<T>(what: &str, work: impl FnOnce() -> T) -> T {
     })
 }
 
-/// Whether the lines of `show_status` are on the terminal.
-static HAS_STATUS: AtomicBool = AtomicBool::new(false);
-
-/// Shows a few lines below the cursor of a terminal, until other text is printed. Long lines are cut.
-#[cfg(feature = "live")]
-pub(crate) fn show_status(lines: &[String]) {
-    const MAX_LINES: usize = 12;
-    let lines: Vec<_> = lines.iter().take(MAX_LINES).map(|line| rqchart_core::diagnostic::printable(line)).collect();
-    // Erase below the cursor, turn wrapping off and on again, and move back up.
-    let text = format!("\r\x1b[J\x1b[?7l{}\n\x1b[?7h\x1b[{}A", lines.join("\n"), lines.len().max(1));
-    let _ = io::stderr().lock().write_all(text.as_bytes());
-    HAS_STATUS.store(true, Ordering::Relaxed);
+/// Lines below the cursor of a terminal. They stay until other text is printed.
+#[derive(Default)]
+struct Status {
+    /// What the command waits for.
+    waiting: Vec<String>,
+    pods: Vec<String>,
 }
 
-/// Erases these lines.
-pub(crate) fn clear_status() {
-    if HAS_STATUS.swap(false, Ordering::Relaxed) {
-        let _ = write!(io::stderr().lock(), "\r\x1b[J");
+static STATUS: Mutex<Status> = Mutex::new(Status { waiting: Vec::new(), pods: Vec::new() });
+
+/// Whether standard error is a terminal that can erase lines.
+#[cfg(feature = "live")]
+pub(crate) fn can_redraw() -> bool {
+    io::stderr().is_terminal() && std::env::var_os("TERM").is_none_or(|name| name != "dumb")
+}
+
+/// Says what the command waits for. A log keeps that line, and a terminal doesn't.
+#[cfg(feature = "live")]
+pub(crate) fn show_waiting(reason: &str) {
+    let text = super::Width::of_stderr().wrap(&super::printable_lines(&format!("  waiting: {reason}")));
+    if can_redraw() {
+        redraw(|status| status.waiting = text.lines().map(str::to_owned).collect());
+    } else {
+        super::print_text(&text);
     }
+}
+
+/// Shows the states of the pods. Long lines are cut.
+#[cfg(feature = "live")]
+pub(crate) fn show_pods(lines: &[String]) {
+    redraw(|status| status.pods = lines.iter().map(|line| rqchart_core::diagnostic::printable(line)).collect());
+}
+
+/// Erases the lines of the status.
+pub(crate) fn clear_status() {
+    redraw(|status| *status = Status::default());
+}
+
+fn redraw(change: impl FnOnce(&mut Status)) {
+    const MAX_LINES: usize = 12;
+    let mut status = STATUS.lock().unwrap_or_else(PoisonError::into_inner);
+    let was_shown = !status.waiting.is_empty() || !status.pods.is_empty();
+    change(&mut status);
+    let lines: Vec<_> = status.waiting.iter().chain(&status.pods).take(MAX_LINES).map(String::as_str).collect();
+    let text = match lines.len() {
+        0 if was_shown => "\r\x1b[J".to_owned(),
+        0 => return,
+        // Erase below the cursor, turn wrapping off and on again, and move back up.
+        count => format!("\r\x1b[J\x1b[?7l{}\n\x1b[?7h\x1b[{count}A", lines.join("\n")),
+    };
+    let _ = io::stderr().lock().write_all(text.as_bytes());
 }

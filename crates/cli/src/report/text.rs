@@ -6,6 +6,7 @@ use rqchart_core::diagnostic::printable;
 use rqchart_core::rules;
 
 use super::checked::Unique;
+use super::wrap::Width;
 
 /// How many findings in a row are shown that differ only in their place.
 const MAX_SAME: usize = 5;
@@ -19,7 +20,7 @@ pub(super) fn report(findings: &[Unique<'_>], style: &Style) -> String {
     for group in findings.chunk_by(is_same) {
         text.extend(group.iter().take(MAX_SAME).map(|finding| describe(finding, style)));
         if let Some(more @ 1..) = group.len().checked_sub(MAX_SAME) {
-            text.push_str(&format!("  {}: {more} more places have the same\n", style.paint(BLUE, "note")));
+            text.push_str(&style.remark("note", &format!("{more} more places have the same")));
         }
     }
     text
@@ -29,23 +30,29 @@ pub(super) const RED: &str = "31";
 pub(super) const YELLOW: &str = "33";
 pub(super) const BLUE: &str = "34";
 
-/// Whether text has colours.
+/// Whether text has colours, and where its lines end.
 pub(super) struct Style {
     colour: bool,
+    pub(super) width: Width,
 }
 
 impl Style {
-    pub(super) const PLAIN: Self = Self { colour: false };
+    pub(super) const PLAIN: Self = Self { colour: false, width: Width(None) };
 
     /// Colour only on a terminal that has it, and not where `NO_COLOR` is set (<https://no-color.org>).
     pub(super) fn for_stderr() -> Self {
         let refused = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
         let dumb = std::env::var_os("TERM").is_some_and(|value| value == "dumb");
-        Self { colour: !refused && !dumb && io::stderr().is_terminal() }
+        Self { colour: !refused && !dumb && io::stderr().is_terminal(), width: Width::of_stderr() }
     }
 
     pub(super) fn paint(&self, colour: &str, text: &str) -> String {
         if self.colour { format!("\x1b[1;{colour}m{text}\x1b[0m") } else { text.to_owned() }
+    }
+
+    /// Returns a line below a finding, such as its hint.
+    fn remark(&self, label: &str, text: &str) -> String {
+        self.width.wrap(&format!("  {}: {}\n", self.paint(BLUE, label), printable(text)))
     }
 }
 
@@ -57,10 +64,11 @@ fn describe(unique: &Unique<'_>, style: &Style) -> String {
     let path = printable(&finding.dotted_path());
     let path = if path.is_empty() { path } else { format!("{path}: ") };
     let message = printable(&finding.message);
-    let mut text = match &finding.location {
+    let headline = match &finding.location {
         Some(at) => format!("{}: {kind}: {path}{message}\n", printable(&at.to_string())),
         None => format!("{}{kind}: {path}{message}\n", file.map_or_else(String::new, |file| printable(file) + ": ")),
     };
+    let mut text = style.width.wrap(&headline);
     if let Some(at) = &finding.location {
         let line = printable(&at.text);
         let number = at.line.to_string();
@@ -71,22 +79,22 @@ fn describe(unique: &Unique<'_>, style: &Style) -> String {
         text.push_str(&format!(" {number} {bar} {line}\n {gutter} {bar} {indent}{caret}\n"));
     }
     if !finding.rendered_lines.is_empty() {
-        text.push_str(&format!("  {}: it renders these lines, with *** for values\n", style.paint(BLUE, "note")));
+        text.push_str(&style.remark("note", "it renders these lines, with *** for values"));
         text.extend(finding.rendered_lines.iter().map(|line| format!("  {}\n", printable(line))));
     }
     for overridden in &finding.overrides {
-        text.push_str(&format!("  {}: replaces {}\n", style.paint(BLUE, "note"), printable(&overridden.to_string())));
+        text.push_str(&style.remark("note", &format!("replaces {overridden}")));
     }
     if let Some(files) = unique.found_with() {
-        text.push_str(&format!("  {}: {files}\n", style.paint(BLUE, "note")));
+        text.push_str(&style.remark("note", &files));
     }
     if let Some(hint) = &finding.hint {
-        text.push_str(&format!("  {}: {}\n", style.paint(BLUE, "hint"), printable(hint)));
+        text.push_str(&style.remark("hint", hint));
     }
     // `--allow CODE` would also hide the warnings of the other rules.
     let is_shared = || rules::all().filter(|rule| rule.codes.contains(&finding.code)).count() > 1;
     if let Some(rule) = finding.rule.filter(|_| !finding.is_error() && is_shared()) {
-        text.push_str(&format!("  {}: {}\n", style.paint(BLUE, "rule"), rule.id));
+        text.push_str(&style.remark("rule", rule.id));
     }
     text
 }

@@ -5,6 +5,11 @@ use std::fmt::Write;
 use super::trace::{State, Trace, seconds};
 
 impl Trace {
+    /// Whether writes have stopped for good. [`longest_outage`](Self::longest_outage) then ends only because the run does.
+    pub fn ends_without_writes(&self) -> bool {
+        !self.cut_short && self.states.last().is_some_and(|state| !state.writes)
+    }
+
     /// Returns the verdict, and a line for each event: the time, the leader, whether writes are acknowledged, how many pods
     /// are Ready, and what happened. An arrow marks the steps of the scenario.
     pub fn timeline(&self) -> String {
@@ -41,8 +46,12 @@ impl Trace {
         if let Some(cause) = &self.cause {
             let _ = write!(text, ": {cause}");
         }
-        let (outage, rows) = (seconds(self.longest_outage), self.acknowledged);
-        let _ = write!(text, " (longest time without writes: {outage}, acknowledged rows: {rows}");
+        let outage = if self.ends_without_writes() {
+            "writes don't resume".to_owned()
+        } else {
+            format!("longest time without writes: {}", seconds(self.longest_outage))
+        };
+        let _ = write!(text, " ({outage}, acknowledged rows: {}", self.acknowledged);
         if self.cut_short {
             text.push_str(", stopped early: too many events");
         }

@@ -9,7 +9,8 @@ use rqchart_live::{UserEdit, UsersChange};
 use super::{read_passwords, read_users, warn_of_open_access};
 use crate::failure::Failure;
 use crate::input::{files, random};
-use crate::live::{self, ConnectionArgs, print};
+use crate::live::{self, ConnectionArgs};
+use crate::output::print_prose;
 use crate::verdict::Verdict;
 
 #[derive(Debug, Args)]
@@ -48,10 +49,10 @@ pub(super) fn run(args: &EditArgs) -> Result<Verdict, Failure> {
         let change = release.prepare_users(&edits).await?;
         let list: String = change.changes.iter().map(|line| format!("  {line}\n")).collect();
         let (secret, others) = (&change.secret, if list.is_empty() { "All" } else { "All other" });
-        print(&format!("In the Secret {secret}:\n{list}  {others} users stay as they are, and get their keys"))?;
+        print_prose(&format!("In the Secret {secret}:\n{list}  {others} users stay as they are, and get their keys"))?;
         live::confirm(args.yes).await?;
         release.change_users(&change).await?;
-        print(&next_steps(&change)).map(|()| Verdict::Fine)
+        print_prose(&next_steps(&change)).map(|()| Verdict::Fine)
     })
 }
 

@@ -117,9 +117,11 @@ fn members_after_scale_in(draft: &mut Draft<'_>, old: &Set, new: &Set, (from, to
             vec![action],
         );
     }
+    let margin = margin_before_removal(old, to);
     if old.is_rqlite() && (to..from).any(|ordinal| old.grace_of(ordinal).is_none()) && !new.prunes {
-        let message =
-            format!("{change}: membership.grace is null, so nobody removes the deleted ones from the members{volumes}");
+        let message = format!(
+            "{change}: membership.grace is null, so nobody removes the deleted ones from the members{margin}{volumes}"
+        );
         return draft.add_for_set(ConsequenceKind::MembersStay, old, message);
     }
     let members = if !old.is_rqlite() {
@@ -132,7 +134,19 @@ fn members_after_scale_in(draft: &mut Draft<'_>, old: &Set, new: &Set, (from, to
         let times: Vec<_> = times.iter().map(|(grace, setting)| format!("after {grace} ({setting})")).collect();
         format!("; the leader removes the deleted ones from the members {}", times.join(" or "))
     };
-    draft.add_for_set(ConsequenceKind::ScaleIn, old, format!("{change}{members}{volumes}"));
+    draft.add_for_set(ConsequenceKind::ScaleIn, old, format!("{change}{members}{margin}{volumes}"));
+}
+
+/// Says how many voters may fail while the deleted ones count for the quorum, if that is fewer than afterwards.
+fn margin_before_removal(old: &Set, pods: u32) -> String {
+    let voters = old.voting();
+    let remaining = pods.min(voters);
+    let margin = tolerated_losses(voters).saturating_sub(voters - remaining);
+    if !old.is_rqlite() || margin >= tolerated_losses(remaining) {
+        return String::new();
+    }
+    let who = if margin == 0 { "no voter".to_owned() } else { format!("only {margin} of the {remaining} voters") };
+    format!(". Until they are removed, {who} may fail. The steps remove them at once")
 }
 
 /// The pods with these ordinals, the highest first.

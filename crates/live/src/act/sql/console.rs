@@ -29,8 +29,6 @@ const STDOUT: &str = "stdout";
 pub trait SqlScreen {
     fn print(&mut self, text: &str);
     fn warn(&mut self, text: &str);
-    /// Says that the next output belongs to this line of the input.
-    fn reach_line(&mut self, line: usize);
     /// Shows the warnings of a plan, and returns whether it may run.
     fn allows(&mut self, plan: &SqlPlan<'_>) -> bool;
 }
@@ -118,7 +116,6 @@ impl<E: SqlEndpoint> SqlConsole<E> {
             if first == failed_line {
                 continue;
             }
-            screen.reach_line(if is_nested { 0 } else { first });
             let results = match self.session.run(&plan, batch).await {
                 Ok(results) => results,
                 Err(error) => {
@@ -142,7 +139,6 @@ impl<E: SqlEndpoint> SqlConsole<E> {
                 continue;
             }
             for (step, result) in steps.iter().zip(&results) {
-                screen.reach_line(if is_nested { 0 } else { step.line });
                 if step.kind == Kind::DotCommand {
                     if let Err(error) = Box::pin(self.command(step.text, screen, is_nested)).await {
                         print_error(error, screen)?;

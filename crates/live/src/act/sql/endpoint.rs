@@ -98,7 +98,7 @@ impl Release {
 }
 
 impl PodEndpoint {
-    /// Returns the first lines and the prompt of rqlite's shell. Scripts that read a pipe's output count on them.
+    /// Returns the first lines and the prompt of rqlite's shell, for a terminal.
     pub fn greeting_and_prompt(&self) -> (String, String) {
         let (pod, state) = (self.node.pod.as_str(), self.state.as_ref());
         let name = state.and_then(|state| state.member(pod)?.address.split(':').next()).unwrap_or(pod);

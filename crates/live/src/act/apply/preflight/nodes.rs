@@ -29,7 +29,9 @@ impl Cluster {
         let mut unchecked = Vec::new();
         let infra = self.infrastructure(&change.found.claims, &mut unchecked).await?;
         let commands = self.commands(&change.desired.release);
+        let mut is_node_down = false;
         for pod in infra.stranded(&change.found.pods) {
+            is_node_down = true;
             found.warnings.push(format!("{}. See {}", pod.message, commands.rqchart("status", "")));
         }
         let restarts = |pod: &Manifest| change.plan.restarts.iter().any(|it| it.pod == pod.name);
@@ -38,7 +40,8 @@ impl Cluster {
         for set in of_kind(&change.desired.objects, "StatefulSet") {
             let voters = state.sets.iter().find(|it| it.name == set.name).map_or(0, Set::voting);
             let is_new = change.change_of(set) == Some(Fate::Added);
-            if voters > 2 && set.as_set().is_ordered() && infra.nodes.as_ref().is_some_and(|nodes| nodes.len() > 1) {
+            let has_several_nodes = infra.nodes.as_ref().is_some_and(|nodes| nodes.len() > 1);
+            if voters > 2 && has_several_nodes && warns_of_order(change.found.find(set), set, is_node_down) {
                 let apply = commands.rqchart("apply", "--reuse-values --set formation=parallel");
                 let advice = if is_new { "set formation: parallel" } else { &format!("run this afterwards: {apply}") };
                 found.warnings.push(format!("{ORDERED_WARNING}. To avoid that, {advice}"));
@@ -56,6 +59,12 @@ impl Cluster {
         }
         Ok(found)
     }
+}
+
+/// Whether to warn of the ordered formation: when a change brings its risk, or while a node is down.
+fn warns_of_order(old: Option<&Manifest>, new: &Manifest, is_node_down: bool) -> bool {
+    let has_risk = |set: &Manifest| set.as_set().is_ordered() && set.as_set().replicas() > 2;
+    has_risk(new) && (is_node_down || !old.is_some_and(has_risk))
 }
 
 /// The scheduler doesn't look at the operating system of an image.
@@ -96,6 +105,23 @@ mod tests {
 
     use super::*;
     use crate::connect::kubernetes::manifest;
+
+    #[test]
+    fn the_ordered_formation_draws_a_warning_only_where_it_matters() {
+        let set =
+            |values: &str| of_kind(&render(values, &Target::default()).unwrap().objects(), "StatefulSet")[0].clone();
+        for (old, new, is_node_down, expected) in [
+            (None, "", false, true),
+            (None, "formation: parallel", false, false),
+            (Some(""), "revision: a", false, false),
+            (Some(""), "replicas: 5", false, false),
+            (Some(""), "revision: a", true, true),
+            (Some("replicas: 1"), "", false, true),
+            (Some("formation: parallel"), "", false, true),
+        ] {
+            assert_eq!(warns_of_order(old.map(set).as_ref(), &set(new), is_node_down), expected, "{old:?} to {new}");
+        }
+    }
 
     #[test]
     fn a_windows_node_matters_only_if_pods_fit_on_it() {

@@ -1,0 +1,18 @@
+//! Fits the text of a plan to the terminal.
+
+use std::collections::BTreeSet;
+
+use rqchart::plan::text::plain;
+use rqchart_core::plan::Plan;
+
+use crate::report::{self, Width};
+
+/// Returns a plan for reading. The commands of its steps can be any shell code, so none of their lines is broken.
+pub(crate) fn for_stdout(plan: &Plan) -> String {
+    let commands: String = plan.steps.iter().flat_map(|step| &step.commands).map(|it| format!("{it}\n")).collect();
+    let commands = report::printable_lines(&commands);
+    let commands: BTreeSet<_> = commands.lines().map(str::trim).collect();
+    let width = Width::of_stdout();
+    let fit = |line: &str| if commands.contains(line.trim()) { line.to_owned() } else { width.wrap(line) };
+    report::printable_lines(&plain(plan)).split_inclusive('\n').map(fit).collect()
+}
