@@ -1,6 +1,7 @@
 //! The tasks of developers and CI: `cargo xtask <task>`.
 
 mod bench;
+mod codegen;
 mod command;
 mod dist;
 mod lint;
@@ -12,13 +13,11 @@ mod web;
 
 use std::process::ExitCode;
 
-use command::Program;
-
 const HELP: &str = "\
 cargo xtask setup               install the programs that the tests need
-cargo xtask test --quick        run the tests that need only Rust
+cargo xtask test --quick        run the tests that need only Rust, with a sample of their cases
 cargo xtask test --lints        run rustfmt, clippy and rustdoc, and compare the libraries' API with the released one
-cargo xtask test                run setup and both of these, and test the page, an API server, Helm and a few drills, as CI does
+cargo xtask test                run setup and both of these with all cases, and test the page, an API server, Helm and a few drills, as CI does
     --api-server VERSION        run only the tests with an API server, of a version such as 1.29
     --strict                    fail if a test is skipped although setup installs what it needs
 cargo xtask drills [NAME...]    run all drills as processes, for hours; or those with NAME in their names
@@ -59,10 +58,10 @@ fn main() -> ExitCode {
         ["record-api"] => test::record_api(),
         ["drills", options @ ..] => test::drills(options),
         ["systems", options @ ..] => test::systems::systems(options),
-        ["codegen"] => codegen(&[]),
-        ["codegen", "--check"] => codegen(&["--check"]),
-        ["codegen", "kubernetes"] => codegen(&["kubernetes"]),
-        ["codegen", "rclone", program] => codegen(&["rclone", program]),
+        ["codegen"] => codegen::write(),
+        ["codegen", "--check"] => codegen::check(),
+        ["codegen", "kubernetes"] => codegen::run(&["kubernetes"]),
+        ["codegen", "rclone", program] => codegen::run(&["rclone", program]),
         ["serve"] => web::serve("8080"),
         ["serve", "--port", port] => web::serve(port),
         ["dev"] => web::develop(),
@@ -86,10 +85,4 @@ fn main() -> ExitCode {
             ExitCode::FAILURE
         }
     }
-}
-
-/// Runs the program of `xtask/codegen`.
-fn codegen(args: &[&str]) -> Result<(), String> {
-    let program = command::build(Program::Codegen)?;
-    command::output(command::command(&program.display().to_string()).args(args)).map(drop)
 }

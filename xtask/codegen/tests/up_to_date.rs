@@ -1,6 +1,7 @@
-//! Generated files are what `cargo xtask codegen` would write today, and `imports` checks the order of modules.
+//! Generated files are what `cargo xtask codegen` would write today. `imports` checks the order of modules, and `links` the manual.
 
 mod imports;
+mod links;
 
 use std::process::Command;
 
