@@ -78,7 +78,7 @@ jobs:
           go mod tidy
           CGO_ENABLED=0 go build
           echo "RQLITE_CLIENT=$PWD/client" >> "$GITHUB_ENV"
-      - run: tests/kind.sh cargo xtask drills --kubernetes --sample --strict ${{ matrix.tests }}
+      - run: tests/kubernetes/kind.sh cargo xtask drills --kubernetes --sample --strict ${{ matrix.tests }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7
         if: failure() && matrix.title == 'Drills'
         with:

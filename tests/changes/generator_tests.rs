@@ -3,6 +3,8 @@
 mod generator;
 
 use generator::{Pair, excluded, objects_of, render, sequences, settings};
+use rqchart_tests::sample::is_quick;
+use rqchart_tests::skip::skip;
 use serde_json::json;
 
 #[test]
@@ -58,6 +60,9 @@ fn both_sides_of_each_listed_change_render() {
 
 #[test]
 fn the_first_sequences_start_from_all_pairs_of_features_and_use_all_commands() {
+    if is_quick() {
+        return skip("it is about all pairs together");
+    }
     let first: Vec<_> = sequences::generate(1).take(25).collect();
     for pair in sequences::valid_pairs() {
         assert!(first.iter().any(|sequence| pair.0.is_subset(&sequence.base.0)), "{pair:?}");

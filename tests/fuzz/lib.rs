@@ -40,11 +40,17 @@ impl FuzzTarget {
 }
 
 #[cfg(test)]
+#[path = "../support/sample.rs"]
+#[expect(unreachable_pub, dead_code, reason = "the file also belongs to a library")]
+mod sample;
+
+#[cfg(test)]
 mod tests {
     use proptest::prelude::*;
     use proptest::sample::{Index, select};
 
     use super::TARGETS;
+    use super::sample::sample_size;
 
     #[test]
     fn each_target_passes_its_seeds_and_changes_of_them() {
@@ -55,7 +61,8 @@ mod tests {
             }
             let byte = prop_oneof![select(&b" \n\r\t-:,.=[]{}&*!|>#'\"\\09"[..]), any::<u8>()];
             let change = (any::<Index>(), 0..4_usize, prop::collection::vec(byte, 0..3));
-            proptest!(|(seed in select(seeds), changes in prop::collection::vec(change, 1..4))| {
+            let config = ProptestConfig::with_cases(sample_size(ProptestConfig::default().cases));
+            proptest!(config, |(seed in select(seeds), changes in prop::collection::vec(change, 1..4))| {
                 let mut bytes = seed.into_bytes();
                 for (start, length, new) in changes {
                     let start = start.index(bytes.len() + 1);

@@ -48,8 +48,8 @@ pub(crate) fn texts() -> Vec<String> {
 /// Each top-level setting of the examples, and of a case that has all settings.
 pub(crate) fn values() -> Vec<String> {
     let cases = [
-        include_str!("../golden/everything_is_set/values.yaml"),
-        include_str!("../golden/patches_and_objects_of_ones_own/values.yaml"),
+        include_str!("../fixtures/golden/everything_is_set/values.yaml"),
+        include_str!("../fixtures/golden/patches_and_objects_of_ones_own/values.yaml"),
     ];
     let mut seeds = Vec::new();
     for text in chart::examples().map(|(_, text)| text).chain(cases) {

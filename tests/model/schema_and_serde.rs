@@ -9,6 +9,7 @@ use std::sync::LazyLock;
 use jsonschema::Validator;
 use proptest::prelude::*;
 use rqchart_core::schema::{self, Dialect};
+use rqchart_tests::sample::{sample, sample_size};
 use serde_json::{Value, json};
 
 use crate::from_schema::{mutation, places, valid};
@@ -52,7 +53,7 @@ fn schema_and_types_agree_on_unusual_values_for_each_setting() {
     let mut wrong = Vec::new();
     let places = places(&SCHEMA);
     assert!(places.len() > 150, "only {} places were found in the schema", places.len());
-    for place in &places {
+    for place in sample(&places) {
         wrong.extend(place.unusual_values().into_iter().filter_map(|value| disagreement(&place.document(value)).err()));
     }
     assert!(wrong.is_empty(), "{} disagreements\n{}", wrong.len(), wrong[..wrong.len().min(20)].join("\n"));
@@ -67,7 +68,7 @@ fn the_key_global_is_only_valid_at_the_top_level() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 400, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sample_size(400), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn values_generated_from_the_schema_are_accepted(json in valid(&SCHEMA)) {

@@ -7,6 +7,7 @@ use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::simulate::{Action, Ends, Scenario, Simulator, Step, Trace, Verdict, lint};
 use rqchart_core::topology::Topology;
 use rqchart_core::{rules, schema};
+use rqchart_tests::sample::sample_size;
 use rqchart_tests::version;
 use serde_json::{Value, json};
 
@@ -78,7 +79,7 @@ fn disks_lost(steps: &[Step]) -> usize {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 384, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sample_size(384), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn each_term_has_one_leader_and_no_row_is_lost_while_a_majority_keeps_its_disks(

@@ -7,6 +7,7 @@ use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::schema;
 use rqchart_core::topology::{Amount, Role, Topology};
 use rqchart_core::{quorum, rules};
+use rqchart_tests::sample::sample_size;
 use rqchart_tests::version;
 use serde_json::{Value, json};
 
@@ -25,7 +26,7 @@ fn is_unique<'a>(names: impl Iterator<Item = &'a String>) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 128, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sample_size(128), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn pods_claims_and_addresses_are_unique(replicas in 1..=999_u32, name in "[a-z]([a-z0-9-]{0,8}[0-9])?") {

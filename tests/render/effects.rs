@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use rqchart_core::schema::{self, Dialect, Reference};
+use rqchart_tests::sample::sample;
 use serde_json::{Value, json};
 
 use crate::{golden, objects};
@@ -245,7 +246,7 @@ fn with_others() -> Vec<(&'static str, Value, Value)> {
 #[test]
 fn each_setting_has_the_effect_of_its_annotation() {
     let (mut wrong, mut untested) = (Vec::new(), BTreeSet::new());
-    for setting in settings() {
+    for setting in sample(settings()) {
         let changed = changes(&setting);
         let (rolls, replaces) = (changed.iter().any(|(t, _)| *t), changed.iter().any(|(_, f)| *f));
         let Setting { pointer, effect, .. } = setting;

@@ -6,6 +6,7 @@ use rqchart_core::diagnostic::{Diagnostic, dotted, is_within};
 use rqchart_core::features::{FEATURES, Feature, WITHOUT_FEATURE, describe, pairs, sample_values};
 use rqchart_core::schema;
 use rqchart_tests::cache::Cache;
+use rqchart_tests::sample::sample;
 use serde_json::Value;
 
 use crate::release;
@@ -52,7 +53,7 @@ fn each_sample_turns_on_its_own_feature_and_no_other() {
 #[test]
 fn lint_passes_with_both_features_or_names_both() {
     let mut wrong = Vec::new();
-    for pair in pairs() {
+    for pair in sample(pairs()) {
         let (values, both) = (sample_values(pair), pair.map(|feature| feature.name));
         let errors = lint(&values);
         if errors.is_empty() && features_of(&values) != names_of(&pair) {
@@ -72,7 +73,7 @@ fn import_returns_values_with_the_same_bytes() {
     let target = Target::new("rqdb", "default");
     let text = |values: &Value| render(values.clone(), &target).unwrap().to_string();
     let mut wrong = Vec::new();
-    for pair in pairs().filter(|pair| lint(&sample_values(*pair)).is_empty()) {
+    for pair in sample(pairs()).filter(|pair| lint(&sample_values(*pair)).is_empty()) {
         let mut old = sample_values(pair);
         let manifests = render(old.clone(), &target).unwrap();
         let imported = convert(&manifests.objects(), None).unwrap();

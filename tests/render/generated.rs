@@ -11,6 +11,8 @@ use rqchart_core::diagnostic::{Code, pointer_keys};
 use rqchart_core::release::Release;
 use rqchart_core::schema;
 use rqchart_core::topology::OPTIONAL_APIS;
+use rqchart_tests::cache::Cache;
+use rqchart_tests::sample::{is_quick, sample_size};
 use rqchart_tests::skip::skip;
 use serde_json::{Value, json};
 
@@ -23,7 +25,12 @@ const SERVER_WARNINGS: [Code; 4] =
 
 /// Returns random values that render.
 pub(crate) fn values(release: &Release) -> Vec<Value> {
-    let count = std::env::var("RQCHART_GENERATED").map_or(60, |count| count.parse().unwrap());
+    static GENERATED: Cache<Vec<Value>> = Cache::new();
+    GENERATED.get(&format!("{release:?}").into(), || generate(release))
+}
+
+fn generate(release: &Release) -> Vec<Value> {
+    let count = std::env::var("RQCHART_GENERATED").map_or(sample_size(60) as usize, |count| count.parse().unwrap());
     let (strategy, mut runner) = (from_schema::valid(schema::document()), TestRunner::default());
     let candidates = (0..count * 2).map(|number| {
         let mut values = strategy.new_tree(&mut runner).unwrap().current();
@@ -111,7 +118,8 @@ fn all_readers_get_the_same_objects_of_known_types() {
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     for api in OPTIONAL_APIS {
-        assert!(expected.iter().any(|object| object["kind"] == api.kind), "no {} was rendered", api.kind);
+        let is_rendered = expected.iter().any(|object| object["kind"] == api.kind);
+        assert!(is_rendered || is_quick(), "no {} was rendered", api.kind);
     }
     let Some(read) = pyyaml(&texts.iter().collect()) else { return skip("PyYAML is not installed") };
     read.iter().zip(&expected).for_each(|(read, expected)| assert_eq!(read, expected));

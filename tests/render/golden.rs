@@ -66,7 +66,7 @@ impl Case {
             values: serde_yaml::from_str(text).unwrap(),
             release: crate::release("rqdb", "default"),
             api_versions: Vec::new(),
-            folder: Path::new(env!("CARGO_MANIFEST_DIR")).join("examples"),
+            folder: Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/examples"),
         }
     }
 
@@ -117,7 +117,7 @@ pub(crate) fn examples() -> impl Iterator<Item = Case> {
 }
 
 fn folders() -> Vec<Case> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("golden");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/golden");
     let mut folders: Vec<_> = fs::read_dir(root).unwrap().map(|entry| entry.unwrap().path()).collect();
     folders.sort();
     folders.iter().map(|folder| Case::read(folder)).collect()
@@ -125,19 +125,19 @@ fn folders() -> Vec<Case> {
 
 /// Returns one case by the name of its folder.
 pub(crate) fn case(name: &str) -> Case {
-    Case::read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("golden").join(name))
+    Case::read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/golden").join(name))
 }
 
 #[test]
 fn each_case_renders_the_accepted_file() {
-    insta::glob!("../golden", "*/values.yaml", |values| {
+    insta::glob!("../fixtures/golden", "*/values.yaml", |values| {
         Case::read(values.parent().unwrap()).assert_accepted("expected");
     });
 }
 
 #[test]
 fn each_golden_example_renders_the_accepted_file() {
-    let accepted = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("examples")).unwrap();
+    let accepted = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/examples")).unwrap();
     let accepted: BTreeSet<String> = accepted.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect();
     let known: BTreeSet<String> = examples().map(|case| format!("{}.snap", case.name)).collect();
     let unused: Vec<_> = accepted.difference(&known).collect();

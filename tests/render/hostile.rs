@@ -14,6 +14,7 @@ use std::sync::LazyLock;
 use proptest::prelude::*;
 use proptest::sample::Index;
 use rqchart_core::release::Release;
+use rqchart_tests::sample::{sample, sample_size};
 use rqchart_tests::skip::skip;
 use serde_json::Value;
 
@@ -96,7 +97,7 @@ static TOKENS_READ: LazyLock<Vec<Vec<Value>>> = LazyLock::new(|| {
 });
 /// Replacements that put each text into each place where it is valid, with their manifests.
 static EVERYWHERE: LazyLock<Vec<(Replacements, Vec<String>)>> =
-    LazyLock::new(|| every_text_everywhere().into_iter().map(|set| (set.clone(), set.documents())).collect());
+    LazyLock::new(|| sample(every_text_everywhere()).map(|set| (set.clone(), set.documents())).collect());
 
 fn all(read: Read, documents: &[String]) -> Result<Vec<Value>, String> {
     documents.iter().map(|text| read(text)).collect()
@@ -162,7 +163,7 @@ fn a_parser_for_yaml_1_1_agrees() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sample_size(64), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn random_text_changes_nothing_else(free in prop::collection::vec(random(), TOKENS.len()), other: Index) {

@@ -2,6 +2,7 @@
 
 use rqchart::import::manifests::convert;
 use rqchart::{Target, chart, objects, values};
+use rqchart_tests::sample::sample;
 use serde_json::Value;
 
 use crate::{generated, release};
@@ -35,12 +36,13 @@ fn round_trip(values: &Value) -> Option<String> {
 
 #[test]
 fn examples_and_golden_values_render_the_same_bytes_again() {
-    let folders =
-        std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/golden")).unwrap().map(|entry| entry.unwrap().path());
+    let folders = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/fixtures/golden"))
+        .unwrap()
+        .map(|entry| entry.unwrap().path());
     let golden = folders
         .map(|folder| (folder.display().to_string(), std::fs::read_to_string(folder.join("values.yaml")).unwrap()));
     let mut wrong = Vec::new();
-    for (name, text) in chart::examples().map(|(name, text)| (name.to_owned(), text.to_owned())).chain(golden) {
+    for (name, text) in sample(chart::examples().map(|(name, text)| (name.to_owned(), text.to_owned())).chain(golden)) {
         let values = values::file("values.yaml", text.as_bytes()).into_values();
         if rqchart::render(values.clone(), &Target::new("rqdb", "default")).is_ok() {
             wrong.extend(round_trip(&values).map(|difference| format!("{name}: {difference}")));
@@ -56,6 +58,7 @@ fn generated_values_render_the_same_bytes_again() {
     if std::env::var_os("RQCHART_GENERATED").is_none() {
         all.truncate(12);
     }
-    let wrong: Vec<_> = all.iter().filter_map(|values| Some(format!("{}\n  {values}", round_trip(values)?))).collect();
+    let wrong: Vec<_> =
+        sample(&all).filter_map(|values| Some(format!("{}\n  {values}", round_trip(values)?))).collect();
     assert!(wrong.is_empty(), "{} of {}:\n{}", wrong.len(), all.len(), wrong.join("\n"));
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use rqchart::Manifest;
 use rqchart::plan::{plan, state, text};
 use rqchart_core::plan::{Fate, Kind, Plan, SetRole, Sources, Verdict};
+use rqchart_tests::sample::{is_quick, sample};
 use serde_json::Value;
 
 use crate::effects::{self, Setting};
@@ -40,7 +41,7 @@ fn plans(setting: &Setting) -> Vec<Plan> {
 #[test]
 fn plans_agree_with_the_effect_of_each_setting() {
     let (mut wrong, mut entries) = (Vec::new(), Vec::new());
-    for setting in effects::settings() {
+    for setting in sample(effects::settings()) {
         let plans = plans(&setting);
         let any = |is: &dyn Fn(&Plan) -> bool| plans.iter().any(is);
         let replaces = |plan: &Plan| {
@@ -72,13 +73,13 @@ fn plans_agree_with_the_effect_of_each_setting() {
     let listed: BTreeSet<_> = include_str!("settings.txt").lines().filter(|line| !line.starts_with('#')).collect();
     let missing: Vec<_> = entries.iter().map(String::as_str).filter(|entry| !listed.contains(entry)).collect();
     assert!(missing.is_empty(), "if these are right, write them into settings.txt:\n{}\n", missing.join("\n"));
-    assert_eq!(entries.len(), listed.len(), "settings.txt has a line too many");
+    assert!(entries.len() == listed.len() || is_quick(), "settings.txt has a line too many");
 }
 
 #[test]
 fn there_is_a_plan_between_any_two_cases() {
     let cases: Vec<_> = golden::cases().iter().filter_map(|case| objects(&case.values)).collect();
-    for old in &cases {
+    for old in sample(&cases) {
         for new in &cases {
             let plan = plan(old, new, &Sources::default());
             let same = std::ptr::eq(old, new);

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use rqchart::plan::{Plan, PlanVerdict, Sources, plan};
 use rqchart::{Manifest, objects};
+use rqchart_tests::sample::sample;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -81,7 +82,7 @@ fn between(old: &[Manifest], new: &[Manifest]) -> Plan {
 #[test]
 fn each_change_has_its_warnings() {
     let mut wrong = Vec::new();
-    for change in changes() {
+    for change in sample(changes()) {
         let (old, mut new) = (manifests([&change.both, &change.old]), manifests([&change.both, &change.new]));
         change.edit.iter().for_each(|it| edit(&mut new, it));
         new.extend(change.add.iter().flat_map(|object| objects::parse_text("more.yaml", &object.to_string()).unwrap()));
@@ -136,7 +137,7 @@ fn the_effect_of_each_answer_of_the_quick_start_is_known() {
     let mut unknown = BTreeSet::new();
     for (index, answers) in questions.iter().enumerate() {
         let others = questions.iter().enumerate().filter(|(other, _)| *other != index).flat_map(|(_, answers)| answers);
-        for both in others.map(String::as_str).chain(["{}"]) {
+        for both in sample(others.map(String::as_str).chain(["{}"])) {
             let states = answers.iter().map(String::as_str).chain(["{}"]);
             let states: Vec<_> = states.map(|answer| manifests([&parse(both), &parse(answer)])).collect();
             for plan in states.iter().flat_map(|old| states.iter().map(|new| between(old, new))) {

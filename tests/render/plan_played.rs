@@ -8,6 +8,7 @@ use rqchart::objects;
 use rqchart::plan::plan;
 use rqchart_core::plan::{Kind, Plan, Sources};
 use rqchart_core::simulate::{Behaviour, Ends, Scenario, Simulator, Step, Trace, What};
+use rqchart_tests::sample::sample_size;
 use serde_json::{Value, json};
 
 use crate::{release, render};
@@ -44,7 +45,7 @@ fn with(values: &Value, pointer: &str, value: Value) -> Value {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 24, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sample_size(24), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn pods_restart_and_writes_stop_as_predicted(

@@ -8,6 +8,7 @@ use rqchart::plan::left_claims::{NOTE, notes};
 use rqchart::plan::{Plan, PlanVerdict, Sources, plan};
 use rqchart_core::plan::{Action, Condition};
 use rqchart_tests::cache::Cache;
+use rqchart_tests::sample::sample;
 use rqchart_tests::threads::in_parallel;
 use serde_json::{Value, json};
 
@@ -148,8 +149,7 @@ fn setting_faults(setting: &Setting) -> Vec<String> {
 
 #[test]
 fn no_detour_is_more_lenient_than_the_direct_way() {
-    let mut settings = effects::settings();
-    settings.retain(|setting| setting.pointer != "/paused");
+    let settings: Vec<_> = sample(effects::settings()).filter(|setting| setting.pointer != "/paused").collect();
     // In one thread, this test would end long after all others.
     let parts = settings.chunks(settings.len().div_ceil(4));
     let wrong = in_parallel(parts, |part| part.iter().flat_map(setting_faults).collect::<Vec<_>>());

@@ -6,6 +6,7 @@ use k8s_openapi::api::core::v1::PodTemplateSpec;
 use k8s_openapi::api::networking::v1::{NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+use rqchart_tests::sample::sample;
 use serde_json::json;
 
 use crate::{golden, release, render};
@@ -90,7 +91,7 @@ fn shared(selector: &LabelSelector, pod: &PodTemplateSpec) -> usize {
 #[test]
 fn pods_of_the_cluster_reach_each_other() {
     let (mut helped, mut pools) = (BTreeSet::new(), 0);
-    for case in golden::cases() {
+    for case in sample(golden::cases()) {
         let Some(network) = Network::read(&case.render().documents) else { continue };
         let nodes = network.pods("StatefulSet");
         // Also readers: the leader sends them rows, and they forward writes to it.
@@ -127,7 +128,7 @@ fn scrapers_reach_the_exporter() {
 
 #[test]
 fn the_policy_selects_all_pods_by_one_label() {
-    for case in golden::cases() {
+    for case in sample(golden::cases()) {
         let Some(network) = Network::read(&case.render().documents) else { continue };
         let selector = network.policy.spec.as_ref().unwrap().pod_selector.as_ref().unwrap();
         for (kind, pod) in &network.pods {

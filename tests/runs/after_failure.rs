@@ -1,5 +1,6 @@
 //! What the next command does after the application has failed. `sequences` checks the general rules.
 
+use rqchart_tests::sample::sample;
 use serde_json::{Value, json};
 
 use crate::application::with_application;
@@ -42,7 +43,9 @@ fn an_applied_install_is_upgraded_and_keeps_its_last_hooks() {
         let hooks = [("create", "pre-install"), ("alter", "pre-upgrade"), ("welcome", "post-install")];
         format!("apply --app {version} {}", hooks.map(|(name, event)| hook(name, event, version)).join(" "))
     };
-    for (version, events) in [("1", "notify 1, welcome 1"), ("2", "alter 2, migrate 2, web 2, welcome 2, notify 2")] {
+    for (version, events) in
+        sample([("1", "notify 1, welcome 1"), ("2", "alter 2, migrate 2, web 2, welcome 2, notify 2")])
+    {
         in_namespace(async |server, person| {
             with_failing(server, person, "welcome", &line("1")).await;
             person.ok(&line(version)).await;
@@ -64,8 +67,8 @@ fn a_repeated_rollback_undoes_a_migration_once() {
 
 #[test]
 fn reused_values_have_the_new_database_and_the_applied_application() {
-    for (job, version) in [("migrate", "1"), ("notify", "2")] {
-        for setting in ["replicas=3", "revision=a", "networkPolicy.enabled=false"] {
+    for (job, version) in sample([("migrate", "1"), ("notify", "2")]) {
+        for setting in sample(["replicas=3", "revision=a", "networkPolicy.enabled=false"]) {
             with_application(async |server, person| {
                 with_failing(server, person, job, &format!("apply --app 2 --set {setting}")).await;
                 let values = Box::pin(person.cluster.current_values("rqdb")).await.unwrap().values;

@@ -4,6 +4,7 @@ use std::sync::{Arc, Mutex};
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use rqchart_live::ProblemKind;
+use rqchart_tests::sample::sample;
 use serde_json::{Value, json};
 
 use crate::person::{Person, block_on, desired, folder, in_namespace, namespace};
@@ -90,10 +91,10 @@ fn a_hook_that_still_runs_is_neither_stopped_nor_repeated() {
 
 #[test]
 fn only_atomic_reverts_a_workload() {
-    for (flag, text, events) in [
+    for (flag, text, events) in sample([
         ("--wait", "To go back: rqchart rollback", "migrate broken, web broken"),
         ("--atomic", "What its hooks have done stays", "migrate broken, web broken, web 1"),
-    ] {
+    ]) {
         with_application(async |server, person| {
             let error = person.fails(&format!("apply --app broken {flag}"), text).await;
             assert!(error.contains("web-1-a: container app: ImagePullBackOff"), "{error}");
@@ -105,7 +106,7 @@ fn only_atomic_reverts_a_workload() {
 
 #[test]
 fn a_resumed_run_waits_if_only_its_second_command_asks_for_that() {
-    for (flag, version) in [("--wait", "broken"), ("--atomic", "1")] {
+    for (flag, version) in sample([("--wait", "broken"), ("--atomic", "1")]) {
         with_application(async |server, person| {
             server.workloads.lock().unwrap().endless = Some("migrate");
             person.fails("apply --app broken", "is unfinished").await;
@@ -150,9 +151,12 @@ fn a_backup_comes_before_the_hooks_if_it_is_asked_for() {
 #[test]
 fn a_resumed_run_saves_one_backup_or_says_that_it_is_too_late() {
     const UPGRADE: &str = "apply --app 2 --set revision=a";
-    for (first_flag, has_hook_run, expected) in
-        [("", false, [1, 0]), ("--backup-dir", false, [1, 0]), ("", true, [0, 1]), ("--backup-dir", true, [0, 0])]
-    {
+    for (first_flag, has_hook_run, expected) in sample([
+        ("", false, [1, 0]),
+        ("--backup-dir", false, [1, 0]),
+        ("", true, [0, 1]),
+        ("--backup-dir", true, [0, 0]),
+    ]) {
         let (server, folder, killed) = (namespace(1), folder(&[]), Arc::new(Mutex::new(None)));
         let output = Arc::new(Mutex::new(String::new()));
         block_on(async {
@@ -248,11 +252,11 @@ fn object(kind: &str, annotations: &Value) -> String {
 #[test]
 fn no_policy_deletes_data() {
     let hook = json!({ "helm.sh/hook": "pre-install,pre-upgrade", "helm.sh/hook-delete-policy": "before-hook-creation,hook-succeeded" });
-    for (kind, resource, first, stays) in [
+    for (kind, resource, first, stays) in sample([
         ("PersistentVolumeClaim", CLAIMS, &hook, true),
         ("ConfigMap", "configmaps", &json!({}), true),
         ("ConfigMap", "configmaps", &hook, false),
-    ] {
+    ]) {
         in_namespace(async |server, person| {
             person.ok(&format!("apply --app 1 {}", object(kind, first))).await;
             let uid = || server.get(resource, "files").map(|it| it["metadata"]["uid"].clone());
@@ -343,7 +347,7 @@ fn a_label_alone_deletes_nothing() {
 
 #[test]
 fn old_pods_keep_their_files_until_the_wait_has_succeeded() {
-    for (flags, stays) in [("--wait", true), ("--wait --no-hooks", true), ("", false)] {
+    for (flags, stays) in sample([("--wait", true), ("--wait --no-hooks", true), ("", false)]) {
         in_namespace(async |server, person| {
             person.ok(&format!("apply --app 1 {}", object("ConfigMap", &json!({})))).await;
             assert_eq!(Box::pin(person.run(&format!("apply --app broken {flags}"))).await.is_err(), stays);

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use rqchart_live::{ProblemKind, Timestamp};
+use rqchart_tests::sample::{is_quick, sample};
 use serde_json::json;
 
 use crate::person::{Person, block_on, database, desired, folder, namespace};
@@ -72,7 +73,7 @@ fn stop(server: &Server, pod: &str) {
 /// Returns the text that `describe` gives for each state.
 fn in_each_state(describe: &impl AsyncFn(&Person) -> Vec<String>) -> String {
     let (folder, mut text) = (folder(&database("file", 1)), String::new());
-    for (name, commands, change) in STATES {
+    for (name, commands, change) in sample(STATES) {
         let server: Arc<Server> = namespace(1);
         let lines = block_on(async {
             let person = Person::new(&server, &folder, |_| {});
@@ -87,6 +88,18 @@ fn in_each_state(describe: &impl AsyncFn(&Person) -> Vec<String>) -> String {
     let is_backup = |word: &&str| word.contains("-before-apply-");
     let text = text.split(' ').map(|word| Some(word).filter(is_backup).map_or(word.to_owned(), hide_path));
     text.collect::<Vec<_>>().join(" ").replace(rqchart_tests::version::rqlite(), "@VERSION@")
+}
+
+/// Compares a text with its snapshot. A sample has only some of its states.
+fn assert_accepted(name: &str, text: &str) {
+    if !is_quick() {
+        return insta::assert_snapshot!(name, text);
+    }
+    let path = format!("{}/runs/snapshots/runs__decisions__{name}.snap", env!("CARGO_MANIFEST_DIR"));
+    let accepted = std::fs::read_to_string(path).unwrap() + "\n";
+    for state in text.split_inclusive("\n\n") {
+        assert!(accepted.contains(state), "the snapshot {name} doesn't have:\n{state}");
+    }
 }
 
 /// The path of a saved backup has a random folder and the time.
@@ -111,7 +124,7 @@ fn the_decisions_of_apply() {
         }
         lines
     });
-    insta::assert_snapshot!("apply", decisions);
+    assert_accepted("apply", &decisions);
 }
 
 #[test]
@@ -129,5 +142,5 @@ fn the_problems_of_status() {
         }
         Err(error) => vec![format!("error: {error}")],
     });
-    insta::assert_snapshot!("status", problems);
+    assert_accepted("status", &problems);
 }

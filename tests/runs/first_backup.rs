@@ -1,5 +1,6 @@
 //! A new release that waits for its backup, because the install has failed.
 
+use rqchart_tests::sample::sample;
 use serde_json::json;
 
 use crate::person::{BACKUP, Person, database, in_namespace};
@@ -22,7 +23,7 @@ fn has_table(server: &Server, table: &str) -> bool {
 
 #[test]
 fn other_values_inherit_the_backup() {
-    for flags in ["replicas=5", "rqlite.foreignKeys=true --allow rows-diverge", "services.client.port=80"] {
+    for flags in sample(["replicas=5", "rqlite.foreignKeys=true --allow rows-diverge", "services.client.port=80"]) {
         in_namespace(async |server, person| {
             fail_to_load(server, person).await;
             let restore = format!("rqchart restore rqdb -n default --from-copy {BACKUP}");
@@ -69,12 +70,12 @@ fn values_that_cannot_load_it_are_refused() {
 
 #[test]
 fn a_restore_another_name_or_a_flag_ends_the_wait() {
-    for (line, table) in [
+    for (line, table) in sample([
         ("restore --from FILE", "file"),
         (&*format!("apply --from-copy {LATER_BACKUP}"), ""),
         ("apply --allow backup-not-loaded", ""),
         ("apply --allow backup-not-loaded --set revision=a", ""),
-    ] {
+    ]) {
         in_namespace(async |server, person| {
             fail_to_load(server, person).await;
             person.ok(line).await;

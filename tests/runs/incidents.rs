@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
 use rqchart_live::RevisionStatus::{Reverted, Succeeded};
+use rqchart_tests::sample::sample;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
@@ -76,7 +77,7 @@ fn a_program_that_expects_a_healthy_database_is_still_refused() {
 
 #[test]
 fn only_hooks_need_a_quorum_and_no_open_transaction() {
-    for cause in ["no leader", "transaction"] {
+    for cause in sample(["no leader", "transaction"]) {
         with_application(async |server, person| {
             match cause {
                 "no leader" => server.keep_down(&["rqdb-0", "rqdb-1", "rqdb-2"]),
@@ -127,7 +128,7 @@ fn the_application_waits_for_an_unfinished_restore() {
 
 #[test]
 fn a_rollback_of_the_application_keeps_all_sizes() {
-    for replicas in [1, 3] {
+    for replicas in sample([1, 3]) {
         in_namespace(async |server, person| {
             let line = |version, size| {
                 format!("apply --app {version} --set replicas={replicas},storage.size={size} {}", uploads(size))
@@ -157,7 +158,7 @@ fn a_rollback_of_the_application_keeps_all_sizes() {
 
 #[test]
 fn a_revert_keeps_all_sizes_and_records_them() {
-    for database in ["storage.size=1Gi", "storage.size=2Gi", "storage.size=2Gi,revision=a"] {
+    for database in sample(["storage.size=1Gi", "storage.size=2Gi", "storage.size=2Gi,revision=a"]) {
         in_namespace(async |server, person| {
             person.ok(&format!("apply --app 1 --set storage.size=1Gi {}", uploads("1Gi"))).await;
             let line = format!("apply --app broken --atomic --set {database} {}", uploads("2Gi"));
@@ -213,7 +214,7 @@ fn a_new_selector_leaves_no_gap() {
 
 #[test]
 fn each_next_command_removes_a_temporary_deployment() {
-    for (flag, next) in [("--atomic", "history"), ("", "rollback"), ("", "apply --app 3"), ("", "delete")] {
+    for (flag, next) in sample([("--atomic", "history"), ("", "rollback"), ("", "apply --app 3"), ("", "delete")]) {
         with_application(async |server, person| {
             interrupt(server, person, &format!("apply --app broken --new-selector {flag}")).await;
             person.ok(next).await;
@@ -224,7 +225,7 @@ fn each_next_command_removes_a_temporary_deployment() {
 
 #[test]
 fn a_new_policy_waits_for_the_first_hooks() {
-    for selector in [json!({ "matchLabels": { "app": "shop" } }), json!({})] {
+    for selector in sample([json!({ "matchLabels": { "app": "shop" } }), json!({})]) {
         with_application(async |server, person| {
             let policy = json!({
                 "apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": { "name": "deny" },
@@ -255,7 +256,7 @@ fn a_finalizer_of_a_removed_object_is_a_warning() {
 
 #[test]
 fn an_interrupted_atomic_wait_applies_the_old_application_at_once() {
-    for (version, database) in [("broken", ""), ("2", "--set revision=a")] {
+    for (version, database) in sample([("broken", ""), ("2", "--set revision=a")]) {
         with_application(async |server, person| {
             let line = format!("apply --app {version} --atomic {database}");
             tokio::select! {
@@ -286,7 +287,7 @@ fn an_interrupted_wait_without_atomic_names_the_rollback() {
 #[test]
 fn a_rollback_stops_a_run_that_only_waits() {
     for (first, line) in
-        [("history", "apply --app broken --atomic"), ("apply --app broken", "apply --app broken --wait")]
+        sample([("history", "apply --app broken --atomic"), ("apply --app broken", "apply --app broken --wait")])
     {
         with_two_people(async |server, [pipeline, engineer]| {
             pipeline.ok(first).await;

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, LazyLock, Mutex};
 
+use rqchart_tests::sample::sample;
 use tempfile::TempDir;
 use tokio::sync::Notify;
 
@@ -76,11 +77,10 @@ impl Run {
             vec![self.command, "apply", "rollback", "restore --from-copy latest", "delete --delete-volumes"];
         commands.dedup();
         commands.truncate(if self.command.contains("--as-released") { 1 } else { 5 });
-        for (stop, state) in &states {
-            for command in &commands {
-                let fault = block_on(self.go_on(&state.fork(), &folder, command)).err();
-                faults.extend(fault.map(|Failure(fault)| format!("{stop}, then `{command}`: {fault}")));
-            }
+        let cases = states.iter().flat_map(|state| commands.iter().map(move |command| (state, command)));
+        for ((stop, state), command) in sample(cases) {
+            let fault = block_on(self.go_on(&state.fork(), &folder, command)).err();
+            faults.extend(fault.map(|Failure(fault)| format!("{stop}, then `{command}`: {fault}")));
         }
         println!("{}: {} states", self.command, states.len());
         assert!(faults.is_empty(), "{}", faults.join("\n\n"));

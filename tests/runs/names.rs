@@ -10,6 +10,7 @@ use rqchart::plan::{Plan, Sources, plan};
 use rqchart::values::Layer;
 use rqchart::{Manifest, Renderer, Target};
 use rqchart_live::Desired;
+use rqchart_tests::sample::sample;
 use serde_json::json;
 
 use crate::person::{Person, in_namespace};
@@ -159,7 +160,7 @@ fn findings_and_plans_are_the_same_with_other_names() {
     let plain = offline(&Names::default());
     assert_has(&plain, &["Check that Service/xxclient answers", "object-kept", "Deployment xxweb can't reach"]);
     let mut random = TestRunner::deterministic();
-    for _ in 0..16 {
+    for _ in sample(0..16) {
         let names = Names::choose(&[CHOICES, RELEASE_CHOICES].concat(), &mut random);
         names.assert_same(&plain, &offline(&names));
     }
@@ -173,7 +174,7 @@ fn steps_and_problems_are_the_same_with_other_names() {
         &["Wait for Deployment/xxweb", "ObjectChanged true Service/xxclient", "ObjectMissing false Service/xxservice"],
     );
     let mut random = TestRunner::deterministic();
-    for _ in 0..6 {
+    for _ in sample(0..6) {
         let mut names = Names::choose(CHOICES, &mut random);
         names.0.extend(MOCK_RELEASE);
         names.assert_same(&plain, &in_cluster(&names));

@@ -24,10 +24,31 @@ pub fn write(states: &States) -> Vec<u8> {
     pack(&json!({ "root": root, "table": table }))
 }
 
-pub fn read(file: &[u8]) -> States {
-    let content = unpack(file);
-    let states: Vec<(String, Value)> = serde_json::from_value(expand(&content["root"], &content["table"])).unwrap();
-    states.into_iter().map(|(name, state)| (name, Server::from_json(state))).collect()
+/// The content of a file. Building a state takes long, so each is built when it is needed.
+pub struct Recording {
+    /// The name of each case, and a state with references.
+    states: Vec<(String, Value)>,
+    table: Value,
+}
+
+impl Recording {
+    pub fn read(file: &[u8]) -> Self {
+        let mut content = unpack(file);
+        let table = content["table"].take();
+        let resolve =
+            |value: &Value| value[REFERENCE].as_u64().map_or(value, |at| &table[usize::try_from(at).unwrap()]).clone();
+        let states = resolve(&content["root"]).as_array().unwrap().iter().map(resolve).collect();
+        Self { states: serde_json::from_value(states).unwrap(), table }
+    }
+
+    /// Returns the name of each state's case.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.states.iter().map(|(name, _)| name.as_str())
+    }
+
+    pub fn state(&self, index: usize) -> Arc<Server> {
+        Server::from_json(expand(&self.states[index].1, &self.table))
+    }
 }
 
 pub fn pack(value: &Value) -> Vec<u8> {

@@ -6,15 +6,19 @@
 //! RQCHART_COMMIT=e726374 cargo test --workspace --test runs released::record -- --ignored
 //! ```
 
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, LazyLock, Mutex};
 
 use rqchart_live::RevisionStatus::{self, Reverted, Succeeded, Unfinished};
+use rqchart_tests::sample::{is_quick, sample};
 
 use crate::person::{Person, block_on, chart, folder, namespace};
-use crate::recording::{self, States};
+use crate::recording::{self, Recording, States};
 use crate::server::Server;
 
 const RECORDINGS: [&str; 2] = ["e726374", "3d69d9f"];
+
+static RECORDED: LazyLock<[(&str, Recording); 2]> =
+    LazyLock::new(|| RECORDINGS.map(|commit| (commit, Recording::read(&std::fs::read(path(commit)).unwrap()))));
 
 /// A command whose start is recorded, and each state of its revision before the last.
 struct Case {
@@ -97,9 +101,10 @@ async fn last_status(person: &Person) -> Option<RevisionStatus> {
 #[test]
 fn the_same_command_finishes_a_released_run() {
     let folder = folder(&[]);
-    for commit in RECORDINGS {
+    for (commit, recording) in &*RECORDED {
         let mut unfinished = 0;
-        for (index, (name, server)) in recording::read(&std::fs::read(path(commit)).unwrap()).into_iter().enumerate() {
+        for (index, name) in sample(recording.names().enumerate()) {
+            let server = recording.state(index);
             let case = CASES.iter().find(|case| case.name == name).unwrap();
             block_on(async {
                 let person = Person::new(&server, &folder, |_| {});
@@ -115,20 +120,20 @@ fn the_same_command_finishes_a_released_run() {
                 assert_eq!(last_status(&person).await, case.end, "{context}");
             });
         }
-        assert!(unfinished > 30, "{commit} has only {unfinished} unfinished journals");
+        assert!(unfinished > 30 || is_quick(), "{commit} has only {unfinished} unfinished journals");
     }
 }
 
 #[test]
 fn a_rollback_ends_a_released_upgrade() {
     let folder = folder(&[]);
-    for commit in RECORDINGS {
-        let mut states = recording::read(&std::fs::read(path(commit)).unwrap());
-        states.retain(|(name, _)| name == "upgrade");
+    for (commit, recording) in &*RECORDED {
+        let states: Vec<_> = recording.names().enumerate().filter(|(_, name)| *name == "upgrade").collect();
         assert!(states.len() > 5, "{commit}");
-        for (_, server) in &states[1..] {
+        for (index, _) in sample(&states[1..]) {
+            let server = recording.state(*index);
             let before = server.take_events();
-            block_on(async { Person::new(server, &folder, |_| {}).ok("rollback").await });
+            block_on(async { Person::new(&server, &folder, |_| {}).ok("rollback").await });
             assert_eq!(
                 server.events(),
                 if before.contains("web 2") { "undo 1, web 1" } else { "undo 1" },

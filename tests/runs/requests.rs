@@ -5,6 +5,7 @@ use std::ops::ControlFlow;
 use std::time::Duration;
 
 use rqchart_tests::proxy::DATABASE_FILE;
+use rqchart_tests::sample::sample;
 use serde_json::json;
 use tokio::time::Instant;
 
@@ -90,13 +91,13 @@ fn a_change_during_the_question_stops_the_run() {
 fn rows_are_downloaded_only_if_hashes_prove_nothing() {
     let same = database("orders", 1);
     let other = database("orders", 2);
-    for (failing, last_pod, expected) in [
+    for (failing, last_pod, expected) in sample([
         (Some("/db/backup"), &same, [3, 0, 0]),
         (Some("/db/backup"), &other, [2, 0, 1]),
         (Some(DATABASE_FILE), &same, [3, 0, 0]),
         (Some(DATABASE_FILE), &other, [2, 1, 0]),
         (None, &other, [2, 1, 0]),
-    ] {
+    ]) {
         in_namespace(async |server, person| {
             person.ok("apply").await;
             server.pods.lock().unwrap().write(&same);

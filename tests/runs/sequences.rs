@@ -1,12 +1,13 @@
 //! Plays random commands while hooks and workloads fail, hang or start late, pods of the database are down, volumes grow and people
 //! step in. It checks the rules of docs/shipping.md after each.
 //!
-//! It sees only what a user sees. `RQCHART_SEQUENCES=500` plays more of them than the sample.
+//! It sees only what a user sees. `RQCHART_SEQUENCES=500` plays more of them.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
 use rqchart_live::RevisionStatus::Succeeded;
+use rqchart_tests::sample::sample_size;
 use rqchart_tests::simulated::acts::Random;
 use serde_json::json;
 use tempfile::TempDir;
@@ -16,7 +17,7 @@ use crate::person::{Failure, Person, advised_rollback, argument, block_on, datab
 use crate::server::Server;
 use crate::workloads::{ordinary_job, uploads, version_of};
 
-const SAMPLE: u64 = 12;
+const SEQUENCES: u32 = 12;
 const COMMANDS: usize = 10;
 const STOP: &str = "kubectl delete job ";
 
@@ -394,7 +395,8 @@ async fn play_sequence(seed: u64, folder: &TempDir) {
 
 /// Plays every second sequence, so that two threads share them.
 fn play_half(first: u64) {
-    let count = std::env::var("RQCHART_SEQUENCES").map_or(SAMPLE, |count| count.parse().unwrap());
+    let count =
+        std::env::var("RQCHART_SEQUENCES").map_or(sample_size(SEQUENCES).into(), |count| count.parse().unwrap());
     let fails = |seed: &u64| {
         std::panic::catch_unwind(|| block_on(Box::pin(play_sequence(*seed, &folder(&database("file", 1)))))).is_err()
     };

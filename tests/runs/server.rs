@@ -231,7 +231,8 @@ impl Server {
         let mut new = match (method, &old) {
             ("GET", _) if name.is_empty() => {
                 let all = objects.live.iter().filter(|(key, it)| key.0 == resource && is_selected(it, query));
-                return (200, json!({ "items": all.map(|(_, it)| &**it).collect::<Vec<_>>() }));
+                let items: Value = all.map(|(_, it)| (**it).clone()).collect();
+                return (200, Value::from_iter([("items", items)]));
             }
             ("GET", Some(old)) => return (200, (**old).clone()),
             ("POST", Some(_)) => return (409, Value::Null),

@@ -5,21 +5,18 @@
 mod admission;
 mod apply;
 mod argocd;
-#[path = "../backup/mod.rs"]
 mod backup;
 mod connect;
 mod documented;
 mod gitops;
 mod helm;
 mod helm_flags;
-#[path = "../helm_values.rs"]
 mod helm_values;
 mod krm_function;
 mod kubeconfig;
 mod kubernetes_fields;
 mod kustomize;
 mod live;
-#[path = "../observe.rs"]
 mod observe;
 mod operations;
 mod ownership;
@@ -31,6 +28,5 @@ mod refused_objects;
 mod registries;
 mod renamed;
 mod reports;
-#[path = "../secured.rs"]
 mod secured;
 mod sql;

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 use rqchart_tests::programs::{self, command};
+use rqchart_tests::sample::sample;
 use rqchart_tests::skip::or_skip;
 use serde_json::Value;
 use tempfile::TempDir;
@@ -56,7 +57,7 @@ fn shellcheck_finds_nothing() {
     let Some(shellcheck) = or_skip(programs::find("SHELLCHECK", "shellcheck")) else { return };
     let scripts = fs::read_dir(root().join("integrations")).unwrap().map(|entry| entry.unwrap().path());
     let scripts = scripts.filter(|path| path.extension().is_some_and(|end| end == "sh"));
-    let in_tests = ["tests/kind.sh", "tests/api/rustdoc.sh"].map(|script| root().join(script));
+    let in_tests = ["tests/kubernetes/kind.sh", "tests/api/rustdoc.sh"].map(|script| root().join(script));
     let output = Command::new(shellcheck).args(scripts).args(in_tests).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
 }
@@ -205,14 +206,14 @@ fn plan_on_both(change: &str, fail_on: &str, arguments: &str) -> (bool, String) 
 
 #[test]
 fn only_the_input_for_it_fails_a_job() {
-    for (change, arguments, verdict, passes) in [
+    for (change, arguments, verdict, passes) in sample([
         ("git reset -q --hard HEAD^", "", "unchanged", [true; 3]),
         ("echo 'replicas: 5' > clusters/shop.yaml", "", "safe", [true; 3]),
         ("echo 'storage: {size: 20Gi}' > clusters/shop.yaml", "", "needs-steps", [true, true, false]),
         ("true", "--fail-on dangerous", "dangerous", [true, false, false]),
         ("echo 'replicas: many' > clusters/shop.yaml", "", "no-plan", [true, false, false]),
         ("true", "--no-such-flag", "no-plan", [true, false, false]),
-    ] {
+    ]) {
         for (fail_on, passes) in ["", "dangerous", "steps"].into_iter().zip(passes) {
             assert_eq!(plan_on_both(change, fail_on, arguments), (passes, verdict.to_owned()), "{change} {fail_on}");
         }
@@ -225,12 +226,12 @@ fn github_compares_each_checkout_with_its_base() {
     // The pull request scales in. Then main adds a release, which the pull request must not seem to remove.
     let history = "git config user.name a; git config user.email a@example.com; git branch -m pr; git checkout -qb main HEAD^\n\
                    echo '{}' > clusters/wiki.yaml; git add .; git commit -qm c; git rev-parse HEAD > ../base";
-    for checkout in [
+    for checkout in sample([
         "git checkout -q pr",
         "git checkout -q pr; for _ in $(seq 210); do git commit -q --allow-empty -m more; done",
         "git checkout -q pr; git merge -q --no-edit main",
         "git checkout -q --detach; git merge -q -m \"Merge $(git rev-parse pr) into $(git rev-parse main)\" pr",
-    ] {
+    ]) {
         let folder = pull_request();
         shell(&folder.path().join("work"), &format!("{history}; {checkout}; git branch checkout"));
         shell(folder.path(), "mv work origin; git clone -q --depth 1 --branch checkout file://$PWD/origin work");

@@ -9,11 +9,11 @@ const examples = readdirSync(at("chart/examples")).map((file) => ({
   text: readFileSync(at(`chart/examples/${file}`), "utf8"),
   release: RELEASE,
 }));
-const golden = readdirSync(at("tests/golden")).map((name) => {
-  const release = at(`tests/golden/${name}/release.json`);
+const golden = readdirSync(at("tests/fixtures/golden")).map((name) => {
+  const release = at(`tests/fixtures/golden/${name}/release.json`);
   return {
     name,
-    text: readFileSync(at(`tests/golden/${name}/values.yaml`), "utf8"),
+    text: readFileSync(at(`tests/fixtures/golden/${name}/values.yaml`), "utf8"),
     release: existsSync(release) ? JSON.parse(readFileSync(release, "utf8")) : RELEASE,
   };
 });

@@ -109,7 +109,7 @@ fn lints(session: &mut Session) {
     }
 }
 
-/// Runs the command of the quick tier with all programs, and the lints, the page's tests and some drills.
+/// Runs the command of the quick tier with all cases and programs, and the lints, the page's tests and some drills.
 fn default_tier(session: &mut Session) {
     // A question would get lost in the compiler's output.
     let may_ask = io::stdin().is_terminal();

@@ -104,6 +104,10 @@ pub mod objects;
 pub mod plan;
 mod releases;
 mod render;
+#[cfg(test)]
+#[path = "../../../tests/support/sample.rs"]
+#[expect(unreachable_pub, reason = "the file also belongs to a library")]
+mod sample;
 mod target;
 pub mod values;
 

@@ -8,6 +8,7 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
 use rqchart::{Chart, Operation, Rendered, Renderer};
+use rqchart_tests::sample::{is_quick, sample};
 use serde_json::{Value, json};
 
 use super::readers::READERS;
@@ -108,9 +109,10 @@ fn needs_escape_that_json_lacks(character: char) -> bool {
 fn a_file_has_the_text_unchanged_or_lint_warns() {
     let mut runner = TestRunner::deterministic();
     let generated = (0..runner.config().cases).map(|_| random().new_tree(&mut runner).unwrap().current());
+    let all = texts(Kind::Field).iter().cloned().chain([CERTIFICATE.to_owned(), "word".to_owned()]).chain(generated);
     let mut failures = Vec::new();
     let mut ever_warned = BTreeSet::new();
-    for text in texts(Kind::Field).iter().cloned().chain([CERTIFICATE.to_owned(), "word".to_owned()]).chain(generated) {
+    for text in sample(all) {
         let linted = run(Operation::Lint, &text);
         for (at, way) in ways() {
             let mut sources = linted.findings.iter().filter_map(|finding| finding.location.as_ref());
@@ -129,5 +131,8 @@ fn a_file_has_the_text_unchanged_or_lint_warns() {
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
-    assert!(ever_warned.len() >= RISKY_WAYS.len() - 1, "the texts aren't hostile enough: {ever_warned:?}");
+    assert!(
+        ever_warned.len() >= RISKY_WAYS.len() - 1 || is_quick(),
+        "the texts aren't hostile enough: {ever_warned:?}"
+    );
 }

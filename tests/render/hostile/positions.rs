@@ -6,6 +6,7 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
 use rqchart::{Chart, Operation, Renderer};
+use rqchart_tests::sample::sample;
 use rqchart_tests::skip::skip;
 use serde_json::{Value, json};
 
@@ -114,7 +115,7 @@ static RENDERED: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
     let mut runner = TestRunner::deterministic();
     let generated = (0..runner.config().cases).map(|_| random().new_tree(&mut runner).unwrap().current());
     let all = texts(Kind::Field).iter().cloned().chain(MORE_TEXTS.map(str::to_owned)).chain(generated);
-    all.map(|text| (text.clone(), render(&text))).collect()
+    sample(all).map(|text| (text.clone(), render(&text))).collect()
 });
 
 #[test]

@@ -4,6 +4,7 @@ use std::fs;
 
 use insta::assert_snapshot;
 
+use crate::sample::sample;
 use crate::workdir::Workdir;
 
 const TEMPLATE: &str = "rqchart template rqdb --chart chart";
@@ -368,12 +369,12 @@ fn a_template_that_loops_for_ever_is_stopped_and_leaves_no_files() {
     let cluster = "{apiVersion: rqchart.github.io/v1, kind: RqliteCluster, metadata: {name: a}, spec: {}}";
     let workdir = edited(&[(ACCOUNT, &text), ("fleet/db/a.yaml", "replicas: 3"), ("cluster.yaml", cluster)]);
     let before = workdir.listing(".");
-    for command in [
+    for command in sample([
         "template rqdb",
         "template --fleet fleet --output-dir out",
         "lint fleet/db/a.yaml",
         "post-render <cluster.yaml",
-    ] {
+    ]) {
         let run = workdir.run(&format!("rqchart {command} --chart chart"));
         let limit = if cfg!(target_os = "linux") { "more than 0.9 s" } else { "more than 10 s" };
         assert!([limit, "does one loop for ever?"].iter().all(|text| run.failure(2).contains(text)), "{run}");

@@ -7,7 +7,7 @@ use crate::workdir::Workdir;
 #[test]
 fn an_unedited_copy_renders_the_same_as_the_built_in_chart() {
     let workdir = Workdir::new();
-    assert_eq!(workdir.run("rqchart create chart").success(), "");
+    workdir.run("rqchart create chart").success();
     let archive = workdir.run("rqchart package -d out").success().trim().to_owned();
     for values in ["", "--set replicas=7,membership.prune=true,services.perPod.enabled=true"] {
         let expected = workdir.run(&format!("rqchart template rqdb {values}"));
@@ -204,6 +204,8 @@ fn create_refuses_folders_with_files() {
     file
     used/mine
     $ mkdir empty && rqchart create empty && ls empty
+    Wrote a copy of the built-in chart to empty: 64 files. A copy gets no later fixes, but a chart from --extend does.
+    To render it: rqchart template rqdb --chart empty
     Chart.yaml
     LICENSE
     README.md
@@ -279,4 +281,20 @@ fn a_package_can_have_other_versions() {
     assert!(workdir.read("rqlite/Chart.yaml").contains("version: \"1.1.0\" # ours\n"));
     assert!(workdir.run("rqchart package --version ../1").failure(2).contains("the version \"../1\" is invalid"));
     assert!(workdir.run("rqchart package -V").success().starts_with("rqchart"));
+}
+
+#[test]
+fn create_says_what_it_wrote_and_prints_a_command_that_works() {
+    let workdir = Workdir::new();
+    let run = workdir.run("rqchart create 'my shop' --extend");
+    assert_snapshot!(run.success(), @r"
+    Wrote a chart that extends the built-in one to 'my shop':
+      Chart.yaml
+      custom.schema.json
+      templates/_shared.tera
+      templates/app-config.yaml.tera
+      values.yaml
+    To render it: rqchart template rqdb --chart 'my shop'
+    ");
+    assert!(workdir.run(run.stdout().rsplit(": ").next().unwrap()).success().contains("GREETING"));
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use rqchart_core::diagnostic::{Code, Example, Input};
 use serde_json::Value;
 
+use crate::sample::sample;
 use crate::workdir::Workdir;
 
 /// Returns severity and code of each finding.
@@ -23,7 +24,7 @@ fn findings(input: Input) -> BTreeSet<(String, String)> {
 #[test]
 fn each_example_produces_its_code_and_no_other() {
     let mut wrong = Vec::new();
-    for code in Code::ALL {
+    for code in sample(Code::ALL) {
         for Example { severity, input } in code.examples() {
             let found = findings(*input);
             if found != BTreeSet::from([(severity.to_string(), code.to_string())]) {

@@ -3,6 +3,7 @@
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
+use crate::sample::sample_size;
 use crate::workdir::Workdir;
 
 /// Valid values, with `MARK` in each place.
@@ -46,7 +47,7 @@ const WRONG: &[&str] = &[
 ];
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 2, max_shrink_iters: 0, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sample_size(2), max_shrink_iters: 0, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn no_report_has_the_marker(word in "[a-z]{4}[A-Z0-9]{4}", end in "[-+/_.]{1,2}[a-z]") {

@@ -1,6 +1,7 @@
 //! Interrupts the commands that write files, at each system call that changes a file. They must leave the old or the new files, no
 //! temporary ones, and an exit code that says which.
 
+use crate::sample::sample;
 use crate::workdir::Workdir;
 
 /// A command line that writes the old files, and one that writes the new ones.
@@ -43,7 +44,7 @@ fn check(faults: &[&str]) {
         let (old, new) = (workdir.files("old"), workdir.files("out"));
         assert!(old != new, "{command}");
         for call in CALLS {
-            for (number, fault) in (1..=MAX_CALLS).zip(&mut faults) {
+            for (number, fault) in sample(1..=MAX_CALLS).zip(&mut faults) {
                 let strace = format!("strace -f -qq -o trace -e trace={call} -e inject={call}:{fault}:when={number}");
                 let run = workdir.run(&format!("ulimit -c 0; rm -r out; cp -r old out; {strace} {command}; exit $?"));
                 // The files are complete before a command prints their names.

@@ -1,5 +1,6 @@
 //! Input beyond the limits of docs/limits.md is refused before it exhausts memory or the stack.
 
+use crate::sample::sample;
 use crate::workdir::Workdir;
 
 const OBJECT: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
@@ -15,7 +16,7 @@ fn too_much_is_refused_with_little_memory() {
     let (nine, entries) = ("[@, @, @, @, @, @, @, @, @]", "1,".repeat(4_000_000));
     let deep = format!("{}@{}", "[".repeat(120), "]".repeat(120));
     let anchors = format!("{OBJECT}a: {}{}{}", "&a [".repeat(120), "1,".repeat(100_000), "]".repeat(120));
-    for (case, text, message) in [
+    for (case, text, message) in sample([
         ("aliases of a long text", aliases(&"x".repeat(100_000), nine, 6), "aliases repeat more than"),
         ("aliases in many documents", (aliases("x", nine, 6) + "---\n").repeat(200), "aliases repeat more than"),
         ("aliases in deep lists", aliases("x", &deep, 125), "more than 127 levels"),
@@ -25,7 +26,7 @@ fn too_much_is_refused_with_little_memory() {
         ("brackets in brackets", format!("a:\n- [{}]", "[[[[{a: 1}]]]],".repeat(900_000)), "more than 1000000 values"),
         ("a quote in a word", format!("a:\n- [a 'b, {entries}]"), "more than 1000000 values"),
         ("JSON", format!("{{\"a\": [{entries}1]}}"), "more than 1000000 values"),
-    ] {
+    ]) {
         let flag = if text.starts_with(OBJECT) { "" } else { "-f" };
         let run =
             Workdir::with_values(text).run(&format!("ulimit -d 195000 2>/dev/null; rqchart lint {flag} values.yaml"));
@@ -35,7 +36,7 @@ fn too_much_is_refused_with_little_memory() {
 
 #[test]
 fn only_a_thousand_findings_are_shown() {
-    for (start, line) in [("", "k@: 1\n"), ("labels:\n", "  k@: yes\n"), ("extraArgs:\n", "- -k@\n")] {
+    for (start, line) in sample([("", "k@: 1\n"), ("labels:\n", "  k@: yes\n"), ("extraArgs:\n", "- -k@\n")]) {
         for (count, is_cut) in [(1000, false), (1001, true), (3000, true)] {
             let lines: String = (0..count).map(|number| line.replace('@', &number.to_string())).collect();
             let findings = rqchart::render(&*format!("{start}{lines}"), &rqchart::Target::default()).unwrap_err();

@@ -37,6 +37,9 @@ mod plan_observed;
 mod plan_script;
 mod released_charts;
 mod review;
+#[path = "../../../../tests/support/sample.rs"]
+#[expect(unreachable_pub, reason = "the file also belongs to a library")]
+mod sample;
 mod shared_backups;
 mod silent_mistakes;
 mod simulate;
@@ -44,6 +47,7 @@ mod streams;
 mod template;
 mod template_mistakes;
 mod template_variables;
+mod terminal;
 mod users;
 mod values_files;
 mod words;

@@ -900,3 +900,39 @@ fn an_unknown_update_strategy_is_never_safe() {
         "{run}"
     );
 }
+
+#[test]
+fn the_name_of_a_release_gets_the_command_to_type() {
+    assert_snapshot!(Workdir::with_values("{}").session(&[
+        "rqchart plan rqdb -f values.yaml",
+        "rqchart plan rqdb values.yaml -n db --from-cluster",
+        "rqchart plan missing.yaml values.yaml",
+    ]), @r"
+    $ rqchart plan rqdb -f values.yaml
+    ! error: there is no file or folder rqdb. If it is a release, write --from-cluster -r before its name, as in:
+    !        rqchart plan --from-cluster -r rqdb -f values.yaml
+    exit 2
+    $ rqchart plan rqdb values.yaml -n db --from-cluster
+    ! error: there is no file or folder rqdb. If it is a release, write -r before its name, as in:
+    !        rqchart plan --from-cluster -r rqdb -n db values.yaml
+    exit 2
+    $ rqchart plan missing.yaml values.yaml
+    ! error: cannot read missing.yaml: No such file or directory
+    exit 2
+    ");
+}
+
+#[test]
+fn a_scale_in_says_how_many_voters_may_fail_until_the_members_are_removed() {
+    for (old, new, expected) in [
+        ("replicas: 5", "replicas=3", Some("no voter")),
+        ("{replicas: 5, membership: {grace: null}}", "replicas=3", Some("no voter")),
+        ("{replicas: 7, maxVoters: 7}", "replicas=5", Some("only 1 of the 5 voters")),
+        ("replicas: 7", "replicas=5", None),
+        ("replicas: 5", "replicas=4", None),
+    ] {
+        let run = Workdir::with_values(old).run(&format!("rqchart plan values.yaml values.yaml --set {new}"));
+        let margin = run.stdout().split_once("Until they are removed, ").and_then(|it| it.1.split(" may fail").next());
+        assert_eq!(margin, expected, "{run}");
+    }
+}

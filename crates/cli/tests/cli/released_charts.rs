@@ -15,6 +15,7 @@ use rqchart_core::topology::checksum;
 use serde::Deserialize as _;
 use serde_json::Value;
 
+use crate::sample::sample;
 use crate::workdir::Workdir;
 
 const RELEASES: [(&str, &[u8]); 8] = [
@@ -46,7 +47,7 @@ fn released_charts_render_all_their_examples() {
         let examples = workdir.files("chart/examples");
         assert_eq!(examples.len(), if is_since_2432175(commit) { 14 } else { 11 }, "{commit}");
         let examples = examples.into_keys().map(|name| format!("chart/examples/{name}"));
-        for values in examples.chain(["tests/golden/everything_is_set/values.yaml".to_owned()]) {
+        for values in sample(examples.chain(["tests/golden/everything_is_set/values.yaml".to_owned()])) {
             let run = workdir.run(&format!("rqchart template rqdb --chart chart -f {values}"));
             assert!(run.code == 0 && run.stdout().contains("\nkind: StatefulSet\n"), "{commit}: {run}");
         }
@@ -76,7 +77,7 @@ fn a_chart_that_cannot_upload_backups_gets_a_warning() {
 #[test]
 fn released_charts_refuse_the_settings_that_they_would_ignore() {
     let scheduled = "backup.scheduled.schedule=@daily,backup.scheduled";
-    for (commit, archive) in RELEASES {
+    for (commit, archive) in sample(RELEASES) {
         let workdir = unpack(archive);
         for setting in [
             "paused=true".to_owned(),
@@ -94,7 +95,7 @@ fn released_charts_refuse_the_settings_that_they_would_ignore() {
 
 #[test]
 fn outdated_scripts_get_a_warning_whose_recipe_ends_it() {
-    for (commit, archive) in RELEASES {
+    for (commit, archive) in sample(RELEASES) {
         let workdir = unpack(archive);
         let lint = workdir.run("rqchart lint --strict --chart chart");
         let is_outdated = !["dab6869", "e726374"].contains(&commit); // none of their scripts has been corrected since
@@ -157,7 +158,7 @@ fn the_edits_of_an_old_copy_are_listed_and_carried_over() {
 
 #[test]
 fn a_converted_copy_has_the_same_values() {
-    for (name, text) in rqchart::chart::examples() {
+    for (name, text) in sample(rqchart::chart::examples()) {
         let workdir = Workdir::new();
         workdir.run("rqchart create copy").success();
         let defaults = workdir.read("copy/values.yaml");

@@ -33,7 +33,7 @@ fn every_scenario_is_played_on_the_default_cluster() {
     disk-lost-cold            held          until scaled up
     lagging-and-empty         held                    8.6 s
     lagging-and-empty-leader  held                    8.6 s
-    majority-lost             held                   27.0 s
+    majority-lost             held           until repaired
     recovery                  held          until recovered
 
     * Some requests also fail for about 50 s: a Service sends them to a dead or cut-off node until Kubernetes notices.
@@ -57,9 +57,9 @@ fn failures_that_two_voters_do_not_survive_have_a_cause() {
     let run = Workdir::new().run("rqchart simulate rqdb --set replicas=2 -s disk-lost -s leader-kill");
     assert_eq!(run.code, 1, "{run}");
     assert_snapshot!(run.stdout(), @r"
-    scenario     verdict      no writes  cause
-    disk-lost    stuck            6.0 s  there is no leader: 2 of 2 voters are needed, but only 1 can vote; rqdb-0 has an empty disk, so it can't vote before it has joined a leader
-    leader-kill  held             3.6 s
+    scenario     verdict           no writes  cause
+    disk-lost    stuck        until repaired  there is no leader: 2 of 2 voters are needed, but only 1 can vote; rqdb-0 has an empty disk, so it can't vote before it has joined a leader
+    leader-kill  held                  3.6 s
 
     What to do in disk-lost:
       Run `rqchart recover rqdb --namespace default`. It shows what may be lost, and asks first.

@@ -3,6 +3,7 @@
 use insta::assert_snapshot;
 use serde_json::Value;
 
+use crate::sample::sample;
 use crate::workdir::Workdir;
 
 #[test]
@@ -217,7 +218,7 @@ fn every_example_is_listed_and_renders() {
     three-zones             Five voters in three zones, which keep working when any one zone fails
     users-and-tls           Users from a Secret, and mutual TLS for clients and nodes with certificates from cert-manager
     ");
-    for name in list.success().lines().filter_map(|line| line.split_whitespace().next()) {
+    for name in sample(list.success().lines().filter_map(|line| line.split_whitespace().next())) {
         let run = workdir.run(&format!("rqchart show examples {name} | rqchart template rqdb -f -"));
         assert!(run.code == 0 && run.stdout().contains("kind: StatefulSet"), "{run}");
         let preset = workdir.run(&format!("rqchart template rqdb --preset {name}"));
@@ -467,4 +468,11 @@ fn shells_complete_presets_and_scenarios() {
         }
     }
     assert!(workdir.read("script").contains(":NAME|FILE:{compadd "), "zsh completes files, too");
+}
+
+#[test]
+fn the_reference_of_the_commands_is_up_to_date() {
+    let run = Workdir::new().run("rqchart man --markdown");
+    let is_up_to_date = run.success() == include_str!("../../../../docs/commands.md");
+    assert!(is_up_to_date || cfg!(not(feature = "live")), "run `cargo xtask codegen`");
 }

@@ -61,16 +61,17 @@ fn an_empty_variable_equals_one_without_a_value() {
 /// Comparing every pair of entries would take an hour here.
 #[test]
 fn long_lists_are_compared_quickly() {
+    let length = crate::sample::sample_size(50_000) as usize;
     let container = |value: &str| {
-        let env: Vec<_> = (0..50_000).map(|at| json!({ "name": at.to_string(), "value": value })).collect();
+        let env: Vec<_> = (0..length).map(|at| json!({ "name": at.to_string(), "value": value })).collect();
         let mut manifest = object("Deployment", "");
         manifest[0].object["spec"] = json!({ "template": { "spec": { "containers": [{ "name": "x", "env": env }] } } });
         manifest
     };
     let (mut old, new) = (container("a"), container("b"));
-    assert_eq!(changed_objects(&old, &new)[0].fields.len(), 50_000);
+    assert_eq!(changed_objects(&old, &new)[0].fields.len(), length);
     old[0].object["metadata"]["uid"] = json!("1");
-    assert_eq!(changed_objects(&normalize::normalize_old(&old, &new, None), &new)[0].fields.len(), 50_000);
+    assert_eq!(changed_objects(&normalize::normalize_old(&old, &new, None), &new)[0].fields.len(), length);
 }
 
 #[test]

@@ -6,6 +6,7 @@ use std::fs;
 use proptest::prelude::*;
 
 use super::{COMMIT, shell, verdicts};
+use crate::sample::sample_size;
 use crate::workdir::Workdir;
 
 /// A release is a folder and a name. Its file has one of the endings.
@@ -90,7 +91,7 @@ fn render(workdir: &Workdir) -> BTreeMap<&'static str, (String, Vec<u8>)> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 8, max_shrink_iters: 30, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sample_size(8), max_shrink_iters: 30, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn exactly_the_releases_that_differ_are_named(commits in prop::collection::vec(prop::collection::vec(edit(), 1..4), 10)) {

@@ -229,7 +229,7 @@ mod tests {
 
     #[test]
     fn an_object_of_the_database_needs_a_name_that_the_chart_renders() {
-        let all = include_str!("../../../../../tests/golden/everything_is_set/values.yaml");
+        let all = include_str!("../../../../../tests/fixtures/golden/everything_is_set/values.yaml");
         let some =
             "{backup: {scheduled: {schedule: '@daily'}}, membership: {prune: true}, networkPolicy: {enabled: true}}";
         let flux = json!({ "kustomize.toolkit.fluxcd.io/name": "a", "kustomize.toolkit.fluxcd.io/namespace": "a" });

@@ -3,6 +3,7 @@ use serde_json::{Value, json};
 use crate::import::manifests::{Imported, convert, select};
 use crate::import::{irrelevant, tests as fields};
 use crate::objects::{self, Manifest};
+use crate::sample::{sample, sample_size};
 use crate::values;
 
 const HAND_WRITTEN: &str = include_str!("hand-written.yaml");
@@ -161,7 +162,7 @@ fn each_field_changes_the_output_or_is_in_the_table() {
     let (before, mut count, mut lost) = (output(&objects), 0, Vec::new());
     assert!(before.is_ok(), "{before:?}");
     for (index, object) in objects.iter().enumerate() {
-        for (keys, changed) in fields::changes(&object.object, true) {
+        for (keys, changed) in sample(fields::changes(&object.object, true)) {
             let mut objects = objects.clone();
             objects[index] = objects::manifest("old.yaml", changed).unwrap();
             let place = place(object, &keys.iter().map(String::as_str).collect::<Vec<_>>());
@@ -171,5 +172,5 @@ fn each_field_changes_the_output_or_is_in_the_table() {
             }
         }
     }
-    assert!(count > 150 && lost.is_empty(), "of {count} fields, these are lost: {lost:#?}");
+    assert!(count > sample_size(150) && lost.is_empty(), "of {count} fields, these are lost: {lost:#?}");
 }

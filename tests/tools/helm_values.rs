@@ -3,7 +3,6 @@
 //! Needs `helm` (`$HELM`). The cases are in `helm_values/cases.rs`. Some of them differ on purpose, each with its reason; the test
 //! fails if they no longer do.
 
-#[path = "helm_values/cases.rs"]
 mod cases;
 
 use std::path::{Path, PathBuf};

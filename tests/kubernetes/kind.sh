@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
 # Starts a kind cluster with three workers, runs a command with the variables that the tests need, and deletes the cluster.
 #
-#     tests/kind.sh cargo xtask drills --kubernetes --sample ordered::
-#     tests/kind.sh bash     # a shell, for several runs on one cluster
+#     tests/kubernetes/kind.sh cargo xtask drills --kubernetes --sample ordered::
+#     tests/kubernetes/kind.sh bash     # a shell, for several runs on one cluster
 #
 # It needs Linux, Docker, Go and kubectl. It uses sudo to add routes to the pods and Services. Your kubeconfig isn't touched.
 # RQCHART_IMAGE_TAG chooses another version of rqlite than the chart's.
 set -euo pipefail
 
 readonly NAME=rqchart-tests SERVICES=10.96.0.0/16
-root=$(cd "$(dirname "$0")/.." && pwd)
+root=$(cd "$(dirname "$0")/../.." && pwd)
 routes=()
 
 fail() {
@@ -57,7 +57,7 @@ END
 kubectl wait nodes --all --for=condition=Ready --timeout=5m
 
 version=$(sed -n 's/^appVersion: //p' "$root/chart/Chart.yaml")
-rclone=$(grep -om 1 'rclone/rclone:[0-9.]*' "$root/tests/examples/s3-backup.snap")
+rclone=$(grep -om 1 'rclone/rclone:[0-9.]*' "$root/tests/fixtures/examples/s3-backup.snap")
 add_route "$SERVICES" "$NAME-control-plane"
 for node in "$NAME"-worker{,2,3}; do
   add_route "$(kubectl get node "$node" --output 'jsonpath={.spec.podCIDR}')" "$node"

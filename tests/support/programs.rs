@@ -6,16 +6,15 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::OnceLock;
 
-/// Set by `cargo xtask test --quick`. No program is found then, so that only tests run that need nothing but Rust.
-const QUICK: &str = "RQCHART_QUICK";
+use crate::sample::{QUICK, is_quick};
 
 /// Returns the program that an environment variable names. Without the variable, it returns the one that `cargo xtask setup` has
-/// installed, or the first one of this name on PATH.
+/// installed, or the first one of this name on PATH. The quick tier finds none, so that it needs nothing but Rust.
 ///
 /// # Errors
 /// When there is none, with the reason for skipping a test.
 pub fn find(variable: &str, name: &str) -> Result<PathBuf, String> {
-    if env::var_os(QUICK).is_some() {
+    if is_quick() {
         return Err(format!("${QUICK} is set"));
     }
     let installed =
@@ -29,7 +28,7 @@ pub fn find(variable: &str, name: &str) -> Result<PathBuf, String> {
 
 /// Returns the first program of this name on PATH.
 pub fn on_path(name: &str) -> Option<PathBuf> {
-    if env::var_os(QUICK).is_some() {
+    if is_quick() {
         return None;
     }
     let path = env::var_os("PATH").unwrap_or_default();

@@ -1,6 +1,6 @@
 //! Runs the drills on a real Kubernetes cluster: `cargo test --workspace --test kubernetes [FILTER]`.
 //!
-//! Needs `RQCHART_CLUSTER_TESTS=1` and `KUBECONFIG`; some drills also need `RQCHART_NODE_SHELL`. See `README.md` beside this file.
+//! Needs `RQCHART_CLUSTER_TESTS=1` and `KUBECONFIG`; some drills also need `RQCHART_NODE_SHELL`. See `../README.md`.
 
 #![expect(clippy::disallowed_methods, reason = "the environment selects the cluster")]
 

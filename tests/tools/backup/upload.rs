@@ -145,7 +145,7 @@ impl Uploader {
     /// Returns the copies that `backup --list` and `restore` see after a run.
     pub(crate) fn listed(&self) -> Vec<String> {
         let mut command = self.command(&self.folder.path().join("bin/sh"));
-        command.args(["-c", include_str!("../../crates/live/src/observe/scheduled/copies.sh")]);
+        command.args(["-c", include_str!("../../../crates/live/src/observe/scheduled/copies.sh")]);
         let output = command.arg(self.folder.path().join("x")).arg("list").output().unwrap();
         assert!(output.status.success(), "{}", text(&output));
         let lines = String::from_utf8(output.stdout).unwrap();

@@ -1,6 +1,6 @@
 //! Runs the drills on a cluster of plain processes: `cargo test --workspace --test drills [FILTER]`.
 //!
-//! There is one test for each drill, formation and variant. `README.md` beside this file lists what they need.
+//! There is one test for each drill, formation and variant. `../README.md` lists what they need.
 
 use std::path::Path;
 use std::process::ExitCode;

@@ -1,4 +1,4 @@
-//! Code that several tests of this folder share. No crate outside `tests/` may depend on it.
+//! Code that several test programs share. No crate outside `tests/` may depend on it.
 
 pub mod advice;
 pub mod api_server;
@@ -11,6 +11,7 @@ pub mod programs;
 pub mod proxy;
 pub mod rendered;
 pub mod rqlited;
+pub mod sample;
 pub mod simulated;
 pub mod skip;
 pub mod threads;
