@@ -22,7 +22,9 @@ fn write_values(release: &Release, block: &str) -> Outcome {
 pub fn tutorial(release: &Release) -> Outcome {
     let page = include_str!("../../docs/tutorial.md");
     let mut script = "mkdir tutorial; cd tutorial; unset RQLITE_LOGIN\n".to_owned();
-    for (language, block) in page.split("```").skip(1).step_by(2).filter_map(|block| block.split_once('\n')) {
+    let blocks = page.split("```").skip(1).step_by(2).filter_map(|block| block.split_once('\n'));
+    let (shown, blocks): (Vec<_>, Vec<_>) = blocks.partition(|(language, _)| *language == "text");
+    for (language, block) in blocks {
         let (start, end) = if language == "yaml" { ("cat >values.yaml <<'END'\n", "END\n") } else { ("", "") };
         script.extend([start, block, end]);
         // A person waits for the line "Forwarding from".
@@ -42,7 +44,19 @@ pub fn tutorial(release: &Release) -> Outcome {
         "{output}"
     );
     assert_eq!(output.matches(r#"[[1,"fiona"]]"#).count(), 2, "{output}");
+    // The table of `status` depends on the nodes.
+    let is_of_status = |line: &&str| ["POD ", "% of ", " may fail: "].iter().any(|part| line.contains(part));
+    for line in shown.iter().flat_map(|(_, block)| block.lines()).filter(|line| !is_of_status(line)) {
+        assert!(output.lines().any(|real| is_shown_as(real, line)), "no line is like {line:?}:\n{output}");
+    }
     Ok(())
+}
+
+/// Whether the manual shows a real line. `…` stands for any text, and digits may differ.
+fn is_shown_as(real: &str, shown: &str) -> bool {
+    let plain = |text: &str| text.replace(|c: char| c.is_ascii_digit(), "").split_whitespace().collect::<String>();
+    let (real, shown) = (plain(real), plain(shown));
+    shown.split('…').try_fold(real.as_str(), |rest, part| Some(rest.split_once(part)?.1)).is_some()
 }
 
 pub fn rescue_a_single_node(release: &Release) -> Outcome {
