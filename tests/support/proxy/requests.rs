@@ -89,8 +89,14 @@ fn kind(head: &str) -> Option<String> {
     if let Some((_, inside)) = path.split_once("/namespaces/") {
         parts = inside.split('/').skip(1).enumerate().map(|(at, part)| if at == 1 { "*" } else { part }).collect();
     }
-    parts.extend(query.split('&').filter(|field| field.starts_with("dryRun") || field.starts_with("command")));
+    let is_part = |field: &&str| field.starts_with("dryRun") || field.starts_with("command") && !has_random_id(field);
+    parts.extend(query.split('&').filter(is_part));
     Some(format!("{method} {}", parts.join("/")))
+}
+
+/// Whether an argument ends with the id that the watchdog gives to each attempt of a command.
+fn has_random_id(argument: &str) -> bool {
+    argument.bytes().rev().take_while(u8::is_ascii_hexdigit).count() >= 16
 }
 
 async fn pass(
@@ -113,4 +119,17 @@ async fn pass(
         }
     }
     to.shutdown().await
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_repeated_command_is_of_the_same_kind() {
+        let kind = |id: &str, task: &str| {
+            let command = format!("command=RQCHART_COMMAND%3D{id}&command={id}&command={task}");
+            super::kind(&format!("GET /api/v1/namespaces/db/pods/rqdb-0/exec?{command} HTTP/1.1"))
+        };
+        assert_eq!(kind("0123456789abcdef", "lead"), kind("fedcba9876543210", "lead"));
+        assert_ne!(kind("0123456789abcdef", "lead"), kind("0123456789abcdef", "try"));
+    }
 }
