@@ -42,7 +42,8 @@ fn wait_until_settled(release: &Release) -> Outcome {
     eventually(LIMIT, || {
         let (code, screen) = release.run("rqchart status");
         let blames_quorum = screen.contains("error[certificate-pending]") && screen.contains("[quorum-lost]");
-        if code == 2 || blames_quorum {
+        // Only certificates for clients make running pods look silent. Without them, the quorum is really lost while all pods restart.
+        if code == 2 || blames_quorum && release.is_secured() {
             return Ok(require(false, || screen));
         }
         require(code == 0 && !screen.contains("[certificate-") && !screen.contains("[ca-"), || screen).map(Ok)
