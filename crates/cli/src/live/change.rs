@@ -247,7 +247,7 @@ async fn name_other_releases(cluster: &Cluster, name: &str) {
     let others: Vec<_> = releases.iter().map(|release| release.name.as_str()).filter(|other| *other != name).collect();
     let names = match others.len() {
         0 => return,
-        ..=MAX_NAMES => others.join(", "),
+        1..=MAX_NAMES => others.join(", "),
         count => format!("{} and {} more", others[..MAX_NAMES].join(", "), count - MAX_NAMES),
     };
     let guess = closest(name, others.iter().copied()).map(|other| format!(". Did you mean {other}?"));
