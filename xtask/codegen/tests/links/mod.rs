@@ -28,8 +28,8 @@ fn prose(page: &Path) -> String {
 fn anchors(page: &Path) -> BTreeSet<String> {
     let text = prose(page);
     let name = |heading: &str| {
-        let kept = heading.chars().filter(|c| c.is_alphanumeric() || " -_".contains(*c));
-        kept.collect::<String>().trim().to_lowercase().replace(' ', "-")
+        let kept = heading.trim_start_matches('#').trim().chars().filter(|c| c.is_alphanumeric() || " -_".contains(*c));
+        kept.collect::<String>().to_lowercase().replace(' ', "-")
     };
     let explicit = text.split("<a id=\"").skip(1).filter_map(|rest| rest.split('"').next()).map(str::to_owned);
     text.lines().filter(|line| line.starts_with('#')).map(name).chain(explicit).collect()
@@ -66,7 +66,7 @@ fn each_link_of_a_message_has_a_target() {
     for file in files(&Path::new(ROOT).join("crates"), "rs") {
         let text = fs::read_to_string(file).unwrap();
         let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default();
-        let is_part = |c: char| c.is_ascii_alphanumeric() || "-.#".contains(c);
+        let is_part = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "-.#".contains(c);
         let found = ["docs/", "{MANUAL}/"].into_iter().flat_map(|start| code.split(start).skip(1));
         let found = found.filter_map(|rest| rest.split(|c| !is_part(c)).next()).filter(|link| link.contains(".md"));
         links.extend(found.map(|link| link.trim_end_matches('.').to_owned()));
