@@ -114,7 +114,7 @@ jobs:
           for baseline in 1b64549 06189c1; do
             cargo semver-checks -p rqchart -p rqchart-core --baseline-rev "$baseline" --release-type minor
           done
-          for baseline in c343ead 2432175 1810a04 f7bfeea dab6869 e726374 3d69d9f origin/main; do
+          for baseline in c343ead 2432175 1810a04 f7bfeea dab6869 e726374 3d69d9f 70acdab origin/main; do
             cargo semver-checks -p rqchart -p rqchart-core -p rqchart-live --baseline-rev "$baseline" --release-type minor
           done
 

@@ -15,9 +15,9 @@ use crate::person::{Person, block_on, chart, folder, namespace};
 use crate::recording::{self, Recording, States};
 use crate::server::Server;
 
-const RECORDINGS: [&str; 2] = ["e726374", "3d69d9f"];
+const RECORDINGS: [&str; 3] = ["e726374", "3d69d9f", "70acdab"];
 
-static RECORDED: LazyLock<[(&str, Recording); 2]> =
+static RECORDED: LazyLock<[(&str, Recording); RECORDINGS.len()]> =
     LazyLock::new(|| RECORDINGS.map(|commit| (commit, Recording::read(&std::fs::read(path(commit)).unwrap()))));
 
 /// A command whose start is recorded, and each state of its revision before the last.

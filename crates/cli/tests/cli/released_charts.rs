@@ -1,11 +1,11 @@
 //! Copies of the released charts: people keep them, so they must still render.
 //!
 //! Each archive in `crates/cli/released_charts/` has the chart of one released commit, without its documentation, and that commit's values
-//! for most branches of the templates. 3d69d9f has the chart of e726374. This command makes one:
+//! for most branches of the templates. 3d69d9f and 70acdab have the chart of e726374. This command makes one:
 //!
 //! ```sh
 //! git archive --format=tgz -o crates/cli/released_charts/$COMMIT.tgz $COMMIT \
-//!     chart ':!chart/README.md' ':!chart/values.schema.json' tests/golden/everything_is_set/values.yaml
+//!     chart ':!chart/README.md' ':!chart/values.schema.json' tests/fixtures/golden/everything_is_set/values.yaml
 //! ```
 
 use std::collections::BTreeSet;
@@ -29,6 +29,12 @@ const RELEASES: [(&str, &[u8]); 8] = [
     ("e726374", include_bytes!("../../released_charts/e726374.tgz")),
 ];
 
+/// Returns the path of the values for most branches. Archives from before 70acdab have them in `tests/golden`.
+fn most_values(workdir: &Workdir) -> String {
+    let path = workdir.files("tests").into_keys().next().expect("the archive has one file of the tests");
+    format!("tests/{path}")
+}
+
 fn is_since_2432175(commit: &str) -> bool {
     !["1b64549", "06189c1", "c343ead"].contains(&commit)
 }
@@ -47,7 +53,7 @@ fn released_charts_render_all_their_examples() {
         let examples = workdir.files("chart/examples");
         assert_eq!(examples.len(), if is_since_2432175(commit) { 14 } else { 11 }, "{commit}");
         let examples = examples.into_keys().map(|name| format!("chart/examples/{name}"));
-        for values in sample(examples.chain(["tests/golden/everything_is_set/values.yaml".to_owned()])) {
+        for values in sample(examples.chain([most_values(&workdir)])) {
             let run = workdir.run(&format!("rqchart template rqdb --chart chart -f {values}"));
             assert!(run.code == 0 && run.stdout().contains("\nkind: StatefulSet\n"), "{commit}: {run}");
         }
@@ -184,20 +190,22 @@ fn a_released_extending_chart_renders_the_same_application() {
     }
 }
 
-/// The same for e726374 and 3d69d9f, whose examples have a hook, a file, an included template and a checksum.
+/// The same for the later commits, whose examples have a hook, a file, an included template and a checksum.
 #[test]
 fn a_released_chart_with_hooks_and_files_renders_the_same_application() {
-    let releases: [(&[u8], &str); 2] = [
+    let releases: [(&[u8], &str); 3] = [
         (include_bytes!("released_charts/shop-with-hooks.tgz"), include_str!("released_charts/shop-with-hooks.yaml")),
         (include_bytes!("released_charts/shop-3d69d9f.tgz"), include_str!("released_charts/shop-3d69d9f.yaml")),
+        (include_bytes!("released_charts/shop-70acdab.tgz"), include_str!("released_charts/shop-70acdab.yaml")),
     ];
     for (archive, expected) in releases {
         let workdir = Workdir::new();
         workdir.write("shop.tgz", archive);
         workdir.run("tar -xzf shop.tgz").success();
-        for chart in ["shop.tgz", "shop"] {
+        workdir.write("clusters/rqdb.yaml", "chart: ../shop.tgz");
+        for chart in ["--chart shop.tgz", "--chart shop", "-f clusters/rqdb.yaml"] {
             let templates = "-s app-config.yaml -s app-deployment.yaml -s app-migration.yaml";
-            let application = workdir.run(&format!("rqchart template rqdb --chart {chart} {templates}"));
+            let application = workdir.run(&format!("rqchart template rqdb {chart} {templates}"));
             assert_eq!(with_released_rqlite(application.success()), expected);
         }
     }
@@ -258,7 +266,7 @@ fn released_values_render_the_same_database_pods_and_immutable_fields() {
     for (commit, archive) in RELEASES {
         let workdir = unpack(archive);
         let examples = workdir.files("chart/examples").into_keys().map(|name| format!("chart/examples/{name}"));
-        for file in examples.chain(["tests/golden/everything_is_set/values.yaml".to_owned()]) {
+        for file in examples.chain([most_values(&workdir)]) {
             if known.insert(workdir.read(&file)) {
                 lines.push(format!("{} {commit} {file}", fixed_fields(&workdir, &format!("-f {file}"))));
             }

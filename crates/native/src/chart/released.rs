@@ -106,7 +106,7 @@ pub(crate) const SCRIPTS: &[&[(&str, &str)]] = &[
         ("start.sh", "bc706f2423b61e39a7e0ab19afdaa3606c32efc1a5eafe4c3190e064d471e332"),
         ("upload.sh", "ffaf5794aaa2819915cc80646bb60c5cc5b5d1d0cbde179082b80676c8e3eca0"),
     ],
-    // Commits e726374 and 3d69d9f
+    // Commits e726374, 3d69d9f and 70acdab
     &[
         ("alive.sh", "c1676f25db4061bccdd9464c4366dd6d446bee91ce7522eb9cb7848b0caf4831"),
         ("ask.sh", "df75dc98d2ec8a646b0bce55c13b6837ce91f17299a18ce16c29e34768888030"),

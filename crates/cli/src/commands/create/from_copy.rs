@@ -12,7 +12,7 @@ use super::merge;
 use crate::failure::Failure;
 
 /// The charts of the released commits, the newest first. CONTRIBUTING.md says how to add one.
-/// 3d69d9f has the chart of e726374.
+/// 3d69d9f and 70acdab have the chart of e726374.
 const RELEASED: [(&str, &[u8]); 8] = [
     ("e726374", include_bytes!("../../../released_charts/e726374.tgz")),
     ("dab6869", include_bytes!("../../../released_charts/dab6869.tgz")),
