@@ -10,6 +10,7 @@ mod causes;
 mod certificates;
 mod connection;
 mod copied_disks;
+mod damage;
 mod data;
 mod disaster;
 mod disks;
@@ -143,6 +144,12 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("app-recover-restarted", "{}", |it| strain::recovery_in_a_transaction(it, true))),
     ("secured", ("app-endless", strain::LIMITED, strain::endless_write)),
     ("open", ("app-overload", strain::LIMITED, strain::overload)),
+    ("open", ("damage-1", "{replicas: 1}", |it| damage::at_random(it, 0))),
+    ("open", ("damage-2", "{replicas: 1}", |it| damage::at_random(it, 1))),
+    ("open", ("damage-3", "{replicas: 1}", |it| damage::at_random(it, 2))),
+    ("open", ("damage-4", "{replicas: 1}", |it| damage::at_random(it, 3))),
+    ("open", ("bad-snapshot", "{}", damage::member_cannot_catch_up)),
+    ("secured", ("bad-majority", "{}", damage::majority_is_repaired)),
     ("open", ("before-load", "{replicas: 1}", connection::failure_before_a_load)),
     ("open", ("slow", "{}", connection::slow_restore)),
     ("secured", ("slow-downloads", "{}", connection::slow_downloads)),

@@ -209,3 +209,22 @@ fn shellcheck_finds_nothing_in_scripts() {
     let output = child.wait_with_output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
 }
+
+/// An index of `account` doesn't fit its rows, because it claims another function than the one that it was written with.
+#[test]
+fn a_script_ignores_a_finding_only_if_an_extension_can_explain_it() {
+    let extension = "rqlite: {extensions: [{builtin: icu}]}\n";
+    for (values, claimed, is_refused) in [("", "lower", true), (extension, "lower", false), (extension, "trim", true)] {
+        let plan = plan(&read(values), &read(&format!("{values}storage: {{ephemeral: true}}")), &Sources::default());
+        let commands = plan.steps.iter().flat_map(|step| &step.commands);
+        let check = commands.filter_map(|command| command.split_once(".part); ")?.1.split_once("\" 2>&1")).next();
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let open = || rusqlite::Connection::open(&file).unwrap();
+        let sql = format!(
+            "CREATE TABLE person (mail COLLATE NOCASE); CREATE TABLE account (code); CREATE INDEX i ON account (hex(code));
+            INSERT INTO account VALUES ('a'); PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'hex', '{claimed}')"
+        );
+        open().execute_batch(&sql).unwrap();
+        assert_eq!(open().prepare(check.unwrap().0).unwrap().exists([]).unwrap(), is_refused, "{values} {claimed}");
+    }
+}

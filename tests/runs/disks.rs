@@ -1,5 +1,6 @@
-//! A disk is deleted only if other pods are known to have its rows, and to be intact.
+//! A disk is deleted only if other pods are known to have its rows, and to be intact. Damage doesn't block a restore.
 
+use rqchart_live::{Release, Source};
 use serde_json::json;
 
 use crate::person::{Person, database, in_namespace};
@@ -10,13 +11,19 @@ fn damaged(mut database: Vec<u8>) -> Vec<u8> {
     database
 }
 
-/// Gives each pod a database, and proposes to rebuild one of them.
-async fn propose_rebuild(server: &Server, person: &Person, disks: [&[u8]; 3], pod: &str) -> Result<(), String> {
+async fn install(server: &Server, person: &Person) -> Release {
+    person.ok("apply").await;
+    for ordinal in 0..3 {
+        let annotations = json!({ "volume.kubernetes.io/storage-provisioner": "example.com/disks" });
+        server.patch(&format!("{CLAIMS}/data-rqdb-{ordinal}"), json!({ "metadata": { "annotations": annotations } }));
+    }
+    person.cluster.release(None).await.unwrap()
+}
+
+fn set_disks(server: &Server, disks: [&[u8]; 3]) {
     for (ordinal, disk) in disks.into_iter().enumerate() {
         server.pods.lock().unwrap().disks.insert(format!("rqdb-{ordinal}"), disk.to_vec());
     }
-    let release = person.cluster.release(None).await.unwrap();
-    Box::pin(release.prepare_rebuild(pod)).await.map(drop).map_err(|error| error.to_string())
 }
 
 #[test]
@@ -24,25 +31,56 @@ fn equal_hashes_of_damaged_pods_are_no_reason_to_delete_the_intact_disk() {
     let intact = database("orders", 20_000);
     let broken = damaged(intact.clone());
     let other = database("orders", 1);
-    in_namespace(async |server, person| {
-        person.ok("apply").await;
-        for ordinal in 0..3 {
-            let annotations = json!({ "volume.kubernetes.io/storage-provisioner": "example.com/disks" });
-            server
-                .patch(&format!("{CLAIMS}/data-rqdb-{ordinal}"), json!({ "metadata": { "annotations": annotations } }));
-        }
-        assert_eq!(propose_rebuild(server, person, [&intact, &intact, &broken], "rqdb-2").await, Ok(()));
-        assert_eq!(propose_rebuild(server, person, [&other, &intact, &intact], "rqdb-0").await, Ok(()));
+    // The pods check their own databases, or may not.
+    for failing in [None, Some("/db/query")] {
+        in_namespace(async |server, person| {
+            let release = install(server, person).await;
+            server.pods.lock().unwrap().failing = failing;
+            let propose = async |disks, pod| {
+                set_disks(server, disks);
+                Box::pin(release.prepare_rebuild(pod)).await.map(|it| it.summary).map_err(|error| error.to_string())
+            };
+            assert!(propose([&intact, &intact, &broken], "rqdb-2").await.unwrap().contains("all rows from rqdb-0"));
+            assert!(propose([&other, &intact, &intact], "rqdb-0").await.unwrap().contains("all rows from rqdb-1"));
+            let summary = propose([&broken, &broken, &intact], "rqdb-1").await.unwrap();
+            assert!(summary.contains("rqdb-0 hands the leadership to rqdb-2"), "{summary}");
 
-        let refusal = propose_rebuild(server, person, [&broken, &broken, &intact], "rqdb-2").await.unwrap_err();
-        assert!(refusal.contains("the database of rqdb-0 is damaged"), "{refusal}");
-        assert!(refusal.contains("rqchart backup rqdb -n default --without-leader"), "{refusal}");
-        assert!(server.get(CLAIMS, "data-rqdb-2").is_some());
+            let refusal = propose([&broken, &broken, &intact], "rqdb-2").await.unwrap_err();
+            assert!(refusal.contains("The database of rqdb-0 is damaged"), "{refusal}");
+            assert!(refusal.ends_with("next: rqchart recover rqdb -n default --rebuild rqdb-0"), "{refusal}");
+            assert!(server.get(CLAIMS, "data-rqdb-2").is_some());
 
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("rescued.sqlite");
-        let release = person.cluster.release(None).await.unwrap();
-        assert_eq!(Box::pin(release.back_up_newest(&file)).await.unwrap().pod, "rqdb-2");
-        assert_eq!(std::fs::read(file).unwrap(), intact);
-    });
+            let folder = tempfile::tempdir().unwrap();
+            let file = folder.path().join("rescued.sqlite");
+            let refusal = Box::pin(release.back_up(&file)).await.unwrap_err().to_string();
+            assert!(refusal.contains("--without-leader") && !file.exists(), "{refusal}");
+            assert_eq!(Box::pin(release.back_up_newest(&file)).await.unwrap().pod, "rqdb-2");
+            assert_eq!(std::fs::read(file).unwrap(), intact);
+        });
+    }
+}
+
+#[test]
+fn a_restore_saves_an_intact_copy_and_each_damaged_one_that_may_have_other_rows() {
+    let (intact, empty, backup) = (database("orders", 20_000), database("", 0), database("orders", 1));
+    let broken = damaged(intact.clone());
+    for (disks, expected) in [
+        ([&broken, &broken, &intact], vec![("saved.sqlite", &intact)]),
+        ([&broken, &broken, &broken], vec![("saved.sqlite", &broken)]),
+        ([&empty, &broken, &empty], vec![("saved.rqdb-1.sqlite", &broken), ("saved.sqlite", &empty)]),
+    ] {
+        in_namespace(async |server, person| {
+            let release = install(server, person).await;
+            set_disks(server, disks.map(Vec::as_slice));
+            let (file, folder) = (tempfile::NamedTempFile::new().unwrap(), tempfile::tempdir().unwrap());
+            std::fs::write(&file, &backup).unwrap();
+            let restore = Box::pin(release.prepare_restore(Source::File(file.path()))).await.unwrap();
+            Box::pin(release.restore(&restore, &folder.path().join("saved.sqlite"))).await.unwrap();
+            assert!(server.pods.lock().unwrap().disks.values().all(|disk| *disk == backup));
+            assert_eq!(folder.path().read_dir().unwrap().count(), expected.len());
+            for (name, content) in &expected {
+                assert!(std::fs::read(folder.path().join(name)).unwrap() == **content, "{name}");
+            }
+        });
+    }
 }

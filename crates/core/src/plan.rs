@@ -25,7 +25,7 @@ pub use crate::capacity::volume::REPAIR_COPIES as COPIES_ON_DISK;
 pub use crate::compat::plan::*;
 pub use judge::restarts::{Restart, Standing};
 #[doc(hidden)] // for rqchart-live
-pub use judge::sqlite::{FIND_DAMAGE, MISSING_EXTENSION};
+pub use judge::sqlite::MISSING_EXTENSION;
 pub use judge::versions::LAST_OF_9;
 pub use model::action::{Action, Condition, DryRun};
 pub use model::change::{Fate, FieldChange, Hazard, ObjectChange};

@@ -5,6 +5,7 @@ pub(crate) mod backup;
 mod clients;
 pub(crate) mod delete;
 pub(crate) mod deploy;
+mod examine;
 mod hooks;
 mod install_from_backup;
 mod recover;

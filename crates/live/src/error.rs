@@ -111,7 +111,7 @@ impl Error {
         Self { detail: Some(Detail::Busy), ..Self::failed(message) }
     }
 
-    /// Whether a database file has failed its integrity check.
+    /// Whether a database file has failed its integrity check, or is gone.
     pub(crate) fn is_damage(&self) -> bool {
         self.detail == Some(Detail::Damaged)
     }

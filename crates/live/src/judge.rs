@@ -2,7 +2,9 @@
 
 pub(crate) mod certificates;
 pub(crate) mod change;
+pub(crate) mod comparison;
 pub(crate) mod damage;
+pub(crate) mod diagnosis;
 pub(crate) mod outage;
 pub(crate) mod placement;
 pub(crate) mod problems;
@@ -10,5 +12,6 @@ pub(crate) mod quorum;
 pub(crate) mod recovery;
 pub(crate) mod room;
 pub(crate) mod shared_upload;
+pub(crate) mod spare;
 pub(crate) mod status;
 pub(crate) mod workloads;

@@ -78,6 +78,7 @@ pub use connect::registry::{PulledChart, Registries};
 pub use connect::release::Release;
 pub use error::{Error, ErrorKind};
 pub use judge::change::{ApplyOptions, Change, Desired, Obstacle, Unfinished};
+pub use judge::comparison::{Comparison, Difference, NotCompared};
 pub use judge::problems::{Problem, ProblemKind};
 pub use judge::recovery::{DiskState, Recovery};
 pub use judge::status::{PodStatus, Role, Status};
@@ -89,7 +90,7 @@ pub use observe::logs::{LogLine, LogOptions, Logs};
 pub use observe::observation::{Backups, Certificate, Disk};
 pub use observe::owner::Owner;
 pub use observe::revision::{Revision, RevisionStatus};
-pub use observe::rows::{Comparison, Difference, NotCompared, TableDifference};
+pub use observe::rows::TableDifference;
 pub use observe::scheduled::ScheduledCopy;
 pub use options::{Login, Options, Progress};
 

@@ -127,6 +127,11 @@ impl MockCluster {
             }
             "/nodes" => json!({ "nodes": nodes }),
             "/db/backup" => return disk.cloned(),
+            "/db/query" if String::from_utf8_lossy(body).contains("integrity_check") => {
+                // The second page is the root of the first table, and no such page begins with 0.
+                let finding = if disk?.get(4096) == Some(&0) { "Page 2: btreeInitPage() fails" } else { "ok" };
+                json!({ "results": [{}, { "values": [[finding]] }] })
+            }
             "/db/query" => json!({ "results": [{}] }),
             "/remove" if leader.is_some() => {
                 self.members.remove(serde_json::from_slice::<Value>(body).ok()?["id"].as_str()?).into()

@@ -16,7 +16,7 @@ pub(crate) struct BackupArgs {
     /// Save a backup of the leader's database to this new file. The file is created only if the backup is intact
     #[arg(short, long, value_name = "FILE", group = "task")]
     output: Option<PathBuf>,
-    /// If no leader answers, or its database is damaged, save the newest data of any pod or volume. The command says which rows may be missing
+    /// If no leader answers, or its database is damaged, save the newest intact data of any pod, snapshot or volume. The command says which rows may be missing
     #[arg(long, conflicts_with_all = ["job", "list", "let_go"])]
     without_leader: bool,
     /// Run the job of backup.scheduled now, and follow its log
@@ -56,8 +56,9 @@ pub(crate) fn run(args: &BackupArgs) -> Result<Verdict, Failure> {
                 report::warning("the database has no table");
             }
             let rows = content.tables.iter().map(|(name, table)| [name.clone(), table.rows.to_string()]);
+            let verdict = if content.is_intact() { "good" } else { "saved" };
             let (content, table) = (text::content(&content), text::table(["TABLE", "ROWS"], rows));
-            format!("{} is good: {content}.{source}\n\n{table}", file.display())
+            format!("{} is {verdict}: {content}.{source}\n\n{table}", file.display())
         } else if args.job {
             // The job goes on if nobody reads its log.
             release.run_backup_job(|line| _ = output::print(&format!("{}\n", printable(line)))).await?;

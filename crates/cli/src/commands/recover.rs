@@ -10,16 +10,16 @@ use crate::live::{self, ClusterArgs, status_text, text};
 use crate::output;
 use crate::verdict::Verdict;
 
-/// Without a flag, it starts the pods that wait behind one that is down. If most disks are lost or come from another namespace, the pod with the newest log becomes the only member, and the others join it.
+/// Without a flag, it starts the pods that wait behind one that is down. If most disks are lost or come from another namespace, the pod with the newest log becomes the only member, and the others join it. If a member can't catch up, another voter becomes the leader.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "If the command is interrupted, run it again. Exit codes: 0 repaired, 1 rows still differ, 2 refused or failed."
+    after_help = "If the command is interrupted, run it again. Exit codes: 0 repaired, 1 another pod is damaged or rows still differ, 2 refused or failed."
 )]
 pub(crate) struct RecoverArgs {
     /// Keep the data of this pod. It must have the newest Raft log [default: the first such pod]
     #[arg(long, value_name = "POD", group = "repair")]
     survivor: Option<String>,
-    /// Replace the disk of one pod whose rows differ, or that doesn't start; its data is saved in the current folder
+    /// Replace the disk of one pod that is damaged, has other rows or doesn't start; its data is saved in the current folder
     #[arg(long, value_name = "POD", group = "repair")]
     rebuild: Option<String>,
     /// Give up a Kubernetes node that is off and won't return. The release's local disks on that node are lost. Can be repeated
@@ -52,14 +52,19 @@ pub(crate) fn run(args: &RecoverArgs) -> Result<Verdict, Failure> {
         let mut rows = release.recover(&recovery, &release.name_for_saved(Path::new(""), &subject)).await?;
         let status = if rows.not_compared.is_empty() { None } else { Some(release.status().await?) };
         output::print_prose(&match status.filter(|status| status.pods.iter().any(|pod| !pod.is_ready)) {
-            Some(status) => {
+            Some(mut status) => {
+                status.add_comparison(&rows);
                 rows.not_compared.retain(|it| status.pods.iter().any(|pod| pod.name == it.pod && pod.is_ready));
                 let equal = text::comparison(&rows);
                 format!("{equal}This repair is done, but not all pods are back.\n\n{}", status_text::screen(&status))
             }
-            None => format!("All pods of {} are members again.\n{}", release.name(), text::comparison(&rows)),
+            None => {
+                let (equal, problem) = (text::comparison(&rows), status_text::list(&Vec::from_iter(&rows.problem)));
+                format!("All pods of {} are members again.\n{equal}{problem}", release.name())
+            }
         })?;
-        Ok(if rows.different.is_empty() { Verdict::Fine } else { Verdict::Findings })
+        let needs_repair = !rows.different.is_empty() || rows.problem.is_some_and(|problem| problem.is_error);
+        Ok(if needs_repair { Verdict::Findings } else { Verdict::Fine })
     })
 }
 

@@ -24,7 +24,7 @@ pub(crate) struct RestoreArgs {
     /// Save the current data to this new file first [default: a file with a timestamp, in the current folder]
     #[arg(long, value_name = "FILE")]
     save_as: Option<PathBuf>,
-    /// If no leader answers, delete all pods and their disks, and start a new cluster from the backup. Use it for a write that never ends
+    /// If no leader answers, or the disks are beyond repair, delete all pods and their disks, and start a new cluster from the backup
     #[arg(long)]
     start_over: bool,
     /// Don't ask for confirmation
@@ -44,7 +44,11 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
         let restore = if args.start_over { release.prepare_start_over(source).await? } else { release.prepare_restore(source).await? };
         let default = || release.name_for_saved(Path::new(""), &format!("{}-before-restore", release.name()));
         let save_as = args.save_as.clone().unwrap_or_else(default);
-        let verdict = if restore.content.needs_extension() { "intact, but needs an extension" } else { "good" };
+        let verdict = match (restore.content.is_intact(), restore.content.needs_extension()) {
+            (false, _) => "readable",
+            (true, true) => "intact, but needs an extension",
+            (true, false) => "good",
+        };
         let mut lines = vec![
             format!("{} is {verdict}: {}.", restore.name, text::content(&restore.content)),
             format!(
@@ -53,7 +57,7 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
                 release.namespace(),
                 match (restore.starts_empty, restore.starts_over) {
                     (true, _) => "which rqlited can't open".to_owned(),
-                    (_, true) => "where no leader answers".to_owned(),
+                    (_, true) => "which has no leader, or is beyond repair".to_owned(),
                     _ => text::size(restore.replaced_bytes),
                 },
                 save_as.display()
@@ -81,7 +85,8 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
         live::end_bar();
         let mut done = "Restored: each node has the rows of the backup.".to_owned();
         if saved.bytes > 0 {
-            done.push_str(&format!(" The earlier data is in {}: {}.", save_as.display(), text::content(&saved)));
+            let remark = if saved.is_intact() { "" } else { " That file hasn't passed its check, so more rows may be in it." };
+            done.push_str(&format!(" The earlier data is in {}: {}.{remark}", save_as.display(), text::content(&saved)));
         }
         if let Some(command) = migration {
             done.push_str("\nNo hook has run. If the backup is older than the application's last migration, ");

@@ -16,9 +16,9 @@ use crate::{output, report};
 const WATCH_INTERVAL: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Args)]
-#[command(after_help = "Exit codes: 0 healthy, 1 not healthy or rows differ, 2 could not run or compare.")]
+#[command(after_help = "Exit codes: 0 healthy, 1 not healthy, damaged or rows differ, 2 could not run or compare.")]
 pub(crate) struct StatusArgs {
-    /// Also compare the rows of all nodes; that downloads backups if their hashes differ
+    /// Also check the database of each pod for damage, and compare their rows; that downloads backups if their hashes differ
     #[arg(long)]
     rows: bool,
     /// Show the status again every two seconds, until Ctrl-C
@@ -114,11 +114,14 @@ async fn find(args: &StatusArgs, cluster: &Cluster) -> Result<(Vec<Release>, Vec
 
 /// Adds the report of a release, also if its rows can't be compared.
 async fn examine(args: &StatusArgs, release: &Release, reports: &mut Vec<Report>) -> Result<(), rqchart_live::Error> {
-    let status = release.status().await?;
+    let mut status = release.status().await?;
     if args.rows && status.leader.is_none() {
         report::note("the rows weren't compared, because that needs one leader");
     }
     let rows = if args.rows && status.leader.is_some() { Some(release.compare_rows().await) } else { None }.transpose();
+    if let Ok(Some(rows)) = &rows {
+        status.add_comparison(rows);
+    }
     reports.push(Report { status, rows: rows.clone().unwrap_or_default() });
     rows.map(drop)
 }

@@ -82,8 +82,18 @@ pub(super) const ERRORS: &[Row] = &[
     ),
     (
         "data-damaged",
-        "rqlited's log or snapshots are corrupt or can't be opened, so it exits at every start.",
-        "Rebuild the pod from the others, or rescue the database of a single node: docs/repairs.md.",
+        "The database, the Raft log or the stored snapshot of a pod is corrupt. Clients may see the error \"database disk image is malformed\". Without --rows, `status` only finds damage that makes rqlited exit.",
+        "Run `rqchart status --rows`, and follow its advice: docs/repairs.md#damaged-data.",
+    ),
+    (
+        "cannot-catch-up",
+        "A member can't store the snapshot that the leader sends, usually because that snapshot is damaged. It doesn't count as a voter that can stand in for another.",
+        "Run `rqchart recover`, which lets a voter with an intact snapshot lead: docs/repairs.md#damaged-data.",
+    ),
+    (
+        "login-refused",
+        "Pods are Ready, but refuse rqchart's login, or their Secret with the users or certificates is gone. They aren't down, and clients may work.",
+        "Don't restart these pods without their Secret, because they couldn't start again. Follow the advice that `status` prints after `next:`.",
     ),
     (
         "busy",
@@ -204,7 +214,7 @@ pub(super) const ERRORS: &[Row] = &[
     (
         "rows-differ",
         "With --rows: the tables of a node differ from those of the others.",
-        "If a default or a trigger is named as the cause, let each write pass that value, and then back up and restore. Otherwise rebuild that node. If no majority of the voters agrees, only you can decide which rows are right: docs/status.md#compare-the-rows.",
+        "If a default or a trigger is named as the cause, let each write pass that value, and then back up and restore. Otherwise rebuild that node. If no majority of the voters agrees, only you can decide which rows are right: docs/repairs.md#damaged-data.",
     ),
     (
         "not-compared",

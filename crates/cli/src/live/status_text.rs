@@ -37,7 +37,7 @@ pub(crate) fn screen(status: &Status) -> String {
 }
 
 /// Returns the lines of some problems, with their advice.
-pub(super) fn list(problems: &[&Problem]) -> String {
+pub(crate) fn list(problems: &[&Problem]) -> String {
     let mut text = String::new();
     for (index, problem) in problems.iter().enumerate() {
         let severity = if problem.is_error { "error" } else { "warning" };
@@ -74,6 +74,9 @@ fn headline(status: &Status) -> String {
         }
         (Some(leader), None) => format!("{leader} leads, but doesn't tell its state now"),
         _ if status.pods.iter().any(|pod| pod.role == Role::Leader) => "several pods lead (split brain)".to_owned(),
+        _ if status.pods.iter().any(|pod| pod.role == Role::Unknown && pod.is_ready) => {
+            "pods are Ready, but can't be asked, so the leader is unknown".to_owned()
+        }
         _ if status.pods.iter().all(|pod| pod.role == Role::Down) => "no pod answers".to_owned(),
         _ if status.problems.iter().any(|problem| problem.id == ProblemKind::LeaderSilent) => {
             "the leader doesn't answer".to_owned()
@@ -92,7 +95,7 @@ fn is_locked_out(status: &Status) -> bool {
     let is_cause = |it: &Problem| {
         it.is_error && matches!(it.id, CaReplaced | CertificateExpired | CertificateInvalid | CertificatePending)
     };
-    status.problems.iter().any(is_cause) && status.pods.iter().any(|pod| pod.role == Role::Down)
+    status.problems.iter().any(is_cause) && status.pods.iter().any(|pod| matches!(pod.role, Role::Down | Role::Unknown))
 }
 
 /// Says whether a whole node or zone may fail, too.

@@ -76,44 +76,37 @@ pub(crate) fn content(content: &Content) -> String {
     format!("{}, {tables}, {rows}", size(content.bytes))
 }
 
+/// Returns the details of a comparison, without its [problem](Comparison::problem).
 pub(crate) fn comparison(rows: &Comparison) -> String {
     let equal = rows.equal.join(", ");
     let mut lines = Vec::new();
+    let is_intact = rows.problem.is_none();
     match rows.equal.len() {
         1 if rows.different.is_empty() && rows.not_compared.is_empty() => {
-            lines.push(format!("{equal} is the only node."));
+            lines.push(format!("{equal} is the only node.{}", if is_intact { " Its database is intact." } else { "" }));
         }
-        2.. => lines.push(format!("{equal} have the same rows.")),
+        2.. => lines.push(format!(
+            "{equal} have the same rows.{}",
+            if is_intact { " Their databases are intact." } else { "" }
+        )),
         _ => {}
     }
-    for difference in &rows.different {
-        lines.push(format!("error[rows-differ]: {} differs from {equal}", difference.pod));
-        for table in &difference.tables {
+    for Difference { pod, tables, .. } in rows.different.iter().filter(|it| !it.tables.is_empty()) {
+        lines.push(format!("error[rows-differ]: {pod} differs from {equal}"));
+        for table in tables {
             lines.push(format!("  table {:?}: {}", table.name, describe(table)));
             lines.extend(table.cause.iter().map(|cause| format!("    because of {cause}")));
         }
-        lines.extend(advice(difference));
+        if tables.iter().all(|table| table.cause.is_some()) && rows.problem.is_none() {
+            lines.push(
+                "  next: let each write pass the value, because a new disk would differ again: see rqchart explain rows-differ".to_owned(),
+            );
+        }
     }
     lines.extend(
         rows.not_compared.iter().map(|it| format!("error[not-compared]: {} wasn't compared: {}", it.pod, it.reason)),
     );
     lines.iter().map(|line| printable(line) + "\n").collect()
-}
-
-fn advice(Difference { pod, tables, repair, .. }: &Difference) -> Vec<String> {
-    let has = if tables.iter().any(|table| table.rows >= table.expected_rows) { "has" } else { "may have" };
-    match repair {
-        Some(command) => vec![
-            format!(
-                "  {pod} {has} rows that the others lack. The next command saves its database in a file, and then removes them"
-            ),
-            format!("  next: {command}"),
-        ],
-        None if tables.iter().all(|table| table.cause.is_some()) => {
-            vec!["  next: let each write pass the value, because a new disk would differ again: see rqchart explain rows-differ".to_owned()]
-        }
-        None => vec!["  next: no majority of the voters agrees: see rqchart explain rows-differ".to_owned()],
-    }
 }
 
 fn describe(table: &TableDifference) -> String {

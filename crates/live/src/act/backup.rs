@@ -1,19 +1,22 @@
 //! Backs up the database into a file.
 
 mod job;
+mod rescue;
 mod store_test;
 
 use std::path::Path;
 use std::time::Duration;
 
-use crate::act::volume::Volume;
+use rqchart::Manifest;
+
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Download, Encoding, Node, NodeState, SNAPSHOT_FAILED};
 use crate::error::{Error, Result};
 use crate::judge::outage;
-use crate::observe::content::Content;
+use crate::observe::content::{Content, Examined};
 use crate::observe::gather::LiveObservation;
-use crate::observe::observation::{Observation, Phase, SeenPod};
+use crate::observe::integrity::Integrity;
+use crate::observe::observation::{Observation, SeenPod};
 use crate::options::Progress;
 
 /// How long a backup is tried again. That is enough for an election.
@@ -35,10 +38,11 @@ pub struct NewestCopy {
 impl Release {
     /// Downloads the leader's database. The file appears only if SQLite finds it intact, and only its owner may read it.
     ///
-    /// A step of the progress warns if a client's transaction is open, because the backup lacks its rows.
+    /// A step of the progress warns if a client's transaction is open, because the backup lacks its rows. Another warns if only an
+    /// extension of the release can tell whether the file is intact, and no user may ask the pod.
     ///
     /// # Errors
-    /// If the file exists, there is no leader, or the backup is damaged.
+    /// If the file exists, there is no leader, or the backup is damaged. The error then has the diagnosis of all pods.
     ///
     /// # Example
     ///
@@ -50,6 +54,13 @@ impl Release {
     /// # }
     /// ```
     pub async fn back_up(&self, file: &Path) -> Result<Content> {
+        match self.back_up_leader(file).await {
+            Err(damage) if damage.is_damage() => Err(Box::pin(self.explain_damage(damage)).await),
+            result => result,
+        }
+    }
+
+    pub(super) async fn back_up_leader(&self, file: &Path) -> Result<Content> {
         let attempt = || async {
             let current = self.observe().await?;
             let hint = "With --without-leader, rqchart backup saves the newest data that a pod has";
@@ -66,19 +77,24 @@ impl Release {
 
     /// Like [`back_up`](Self::back_up), but without a leader it saves the database of the pod with the newest log. During a long
     /// write, it saves the rows from before it. If no pod has any, it saves the database file from the volume of one that is crash-looping.
-    /// If the leader's database is damaged, it saves that of an intact follower.
+    /// If that database is damaged, it saves the best intact one: of another pod, from a stored snapshot, or from another volume.
     ///
     /// # Errors
-    /// If the file exists, several pods lead, no data can be reached, or the backup is damaged.
+    /// If the file exists, several pods lead, no data can be reached, or all of it is damaged.
     pub async fn back_up_newest(&self, file: &Path) -> Result<NewestCopy> {
+        match self.back_up_newest_pod(file).await {
+            Err(damage) if damage.is_damage() => Box::pin(self.back_up_intact(damage, file)).await,
+            result => result,
+        }
+    }
+
+    /// Fails if the newest database is damaged.
+    pub(super) async fn back_up_newest_pod(&self, file: &Path) -> Result<NewestCopy> {
         let attempt = || async {
             let current = self.observe().await?;
             if current.seen.leaders().count() > 0 {
                 let (leader, state) = current.leader()?;
-                let content = match self.save(leader, state, true, file).await {
-                    Err(damage) if damage.is_damage() => return self.save_intact(&current, damage, file).await,
-                    saved => saved?,
-                };
+                let content = self.save(leader, state, true, file).await?;
                 let gaps = Vec::from_iter(open_transaction(&current.seen, state));
                 return Ok(NewestCopy { pod: leader.pod.clone(), content, gaps });
             }
@@ -89,8 +105,8 @@ impl Release {
             if let Some((pod, state)) = outage::newest(&current.seen) {
                 return self.save_follower(&current, pod, state, file).await;
             }
-            let is_crash_looping = |pod: &SeenPod| pod.phase == Phase::Failing && pod.restarts > 0;
-            let Some(pod) = current.pods.iter().find(|pod| current.seen.pod(&pod.name).is_some_and(is_crash_looping))
+            let Some(pod) =
+                current.pods.iter().find(|pod| current.seen.pod(&pod.name).is_some_and(SeenPod::is_crash_looping))
             else {
                 current.seen.check_not_stopped()?;
                 return Err(Error::failed(format!(
@@ -98,29 +114,24 @@ impl Release {
                     self.commands().status()
                 )));
             };
-            let part = new_part(file)?;
-            let mut copy = save_volume(&self.open_volume(pod).await?, part, file).await?;
-            copy.gaps.extend(other_disks(&current.seen, &pod.name));
-            Ok(copy)
+            self.save_from_volume(&current, pod, file).await
         };
         self.options.retry_while_busy(RETRIES, attempt).await
     }
 
-    /// Saves the newest database that lacks the damage of the leader's.
-    async fn save_intact(&self, current: &LiveObservation, damage: Error, file: &Path) -> Result<NewestCopy> {
-        let mut followers: Vec<_> = current.seen.in_contact().filter(|(_, state)| !state.is_leader).collect();
-        followers.sort_by_key(|(_, state)| std::cmp::Reverse(state.database_index));
-        for (pod, state) in followers {
-            match self.save_follower(current, pod, state, file).await {
-                Ok(mut copy) => {
-                    copy.gaps.push(format!("The backup may lack the leader's last writes, because {damage}"));
-                    return Ok(copy);
-                }
-                Err(error) if error.is_damage() => {}
-                Err(error) => return Err(error),
-            }
+    async fn save_from_volume(&self, current: &LiveObservation, pod: &Manifest, file: &Path) -> Result<NewestCopy> {
+        let part = new_part(file)?;
+        let time = self.open_volume(pod).await?.download_database(part.path()).await?;
+        let name = format!("the database file of {}", pod.name);
+        let content = Content::read(part.path(), &name, self.has_extensions()).await?;
+        if content.tables.is_empty() {
+            return Err(Error::damaged(format!("{name} has no table: rqlited may have replaced it. Restore a backup")));
         }
-        Err(damage)
+        keep(part, file)?;
+        let age =
+            format!("The file was last written at {time}. The backup lacks rows that were only in the Raft log then.");
+        let gaps = [Some(age), other_disks(&current.seen, &pod.name), content.doubt()];
+        Ok(NewestCopy { pod: pod.name.clone(), content, gaps: gaps.into_iter().flatten().collect() })
     }
 
     pub(crate) async fn save_follower(
@@ -142,7 +153,7 @@ impl Release {
     async fn save_busy(&self, node: &Node, file: &Path) -> Result<NewestCopy> {
         let part = new_part(file)?;
         node.connect().await?.back_up_by_copy(false).await?.save(part.path(), |_| {}).await?;
-        let content = Content::read(part.path(), &format!("the backup of {}", node.pod)).await?;
+        let content = self.check_backup(node, part.path()).await?;
         keep(part, file)?;
         let gap = format!(
             "{} is busy, as during a long write. The backup lacks that write, and those that wait behind it.",
@@ -158,11 +169,23 @@ impl Release {
         // The disk writes while SQLite reads.
         let unwritable = |error| Error::file("write", file, error);
         let written = tokio::fs::File::from_std(part.as_file().try_clone().map_err(unwritable)?);
-        let name = format!("the backup of {}", node.pod);
-        let (content, synced) = tokio::join!(Content::read(part.path(), &name), written.sync_all());
+        let (content, synced) = tokio::join!(self.check_backup(node, part.path()), written.sync_all());
         let content = synced.map_err(unwritable).and(content)?;
         keep(part, file)?;
         Ok(content)
+    }
+
+    /// Reads the backup of a node, and fails if it is damaged. If an extension may explain a finding, the node decides.
+    async fn check_backup(&self, node: &Node, file: &Path) -> Result<Content> {
+        let name = format!("the backup of {}", node.pod);
+        let examined = Examined::read(file, &name).await?;
+        let needs_node = examined.finding.judge(true, None).is_unknown();
+        let in_pod = if needs_node { Some(Integrity::ask(node).await) } else { None };
+        let content = examined.judge(node.has_extensions, in_pod.as_ref());
+        if let Some(doubt) = content.doubt() {
+            self.options.step(&format!("warning: {doubt}"));
+        }
+        content.unless_damaged().map_err(|bad| bad.into_error(&name))
     }
 
     /// Writes the database of a node into a file, without a check.
@@ -191,22 +214,6 @@ impl Release {
         let compressed = || async { node.connect().await?.back_up(must_lead, Encoding::Gzip).await };
         self.options.retry_while_busy(Duration::ZERO, compressed).await
     }
-}
-
-/// Saves the database file of a volume. `part` comes from [`new_part`]. A refusal means that there is no usable one.
-pub(crate) async fn save_volume(volume: &Volume<'_>, part: tempfile::NamedTempFile, file: &Path) -> Result<NewestCopy> {
-    let (pod, _) = volume.container();
-    let time = volume.download_database(part.path()).await?;
-    let content = Content::read(part.path(), &format!("the database file of {pod}")).await?;
-    if content.tables.is_empty() {
-        return Err(Error::refused(format!(
-            "the database file of {pod} has no table: rqlited may have replaced it. Restore a backup"
-        )));
-    }
-    keep(part, file)?;
-    let gap =
-        format!("The file was last written at {time}. The backup lacks rows that were only in the Raft log then.");
-    Ok(NewestCopy { pod: pod.to_owned(), content, gaps: vec![gap] })
 }
 
 /// A node applies an entry only when a leader has said that it is committed. After a restart, that is all since its last snapshot.

@@ -1,6 +1,7 @@
-//! Repairs a cluster that can't repair itself: one without a quorum, a node whose rows differ, or a pod on the wrong Kubernetes node.
+//! Repairs a cluster that can't repair itself: one without a quorum, a node that is damaged or has other rows, or a pod on the wrong Kubernetes node.
 
 mod blockers;
+mod leadership;
 mod lost;
 mod rebuild;
 mod relocate;
@@ -17,25 +18,35 @@ use serde_json::json;
 
 use crate::connect::release::Release;
 use crate::error::{Error, ErrorKind, Result};
-use crate::judge::outage;
+use crate::judge::comparison::Comparison;
 use crate::judge::recovery::{self, Action, Recovery};
+use crate::judge::{outage, spare};
 use crate::observe::gather::LiveObservation;
-use crate::observe::observation::{Observation, RECOVERING};
-use crate::observe::rows::Comparison;
+use crate::observe::observation::{DIFFERS_AGAIN, Observation, RECOVERING};
 
 /// How long pods that are starting, or an election, are waited for before a decision.
 const SETTLING: Duration = Duration::from_secs(20);
 
 impl Release {
     /// Proposes how a cluster without a quorum gets one again, or to start the pods that wait behind one that is down.
-    /// `survivor` chooses among pods whose logs are equally new.
+    /// `survivor` chooses among pods whose logs are equally new. If a member can't get its rows from the leader, it proposes
+    /// another leader.
     ///
     /// # Errors
     /// If no pod waits and there is a leader, if the quorum can return by itself, or if a pod that doesn't answer may have newer rows.
     /// Also if the new leader's disk has no room for it.
     pub async fn prepare_recovery(&self, survivor: Option<&str>) -> Result<Recovery> {
         self.check_not_stopped().await?;
-        let decide = || async { recovery::propose(&self.observe_in_detail().await?.seen, survivor) };
+        let decide = || async {
+            let current = self.observe_in_detail().await?;
+            let proposal = recovery::propose(&current.seen, survivor);
+            let starts_pods = matches!(proposal, Ok(Recovery { action: Action::Start(_), .. }));
+            let member = recovery::needs_other_leader(&current.seen).filter(|_| survivor.is_none() && !starts_pods);
+            match member.map(|pod| pod.name.clone()) {
+                Some(member) => Box::pin(self.propose_other_leader(current, &member)).await,
+                None => proposal,
+            }
+        };
         // An interrupted recovery has restarted a pod, which can take long.
         let set = self.api.get::<StatefulSet>(&self.voters().name).await?;
         let is_resumed = set.is_some_and(|set| set.annotation(RECOVERING).is_some());
@@ -53,20 +64,26 @@ impl Release {
     /// Proposes to replace the disk of a pod, so that it gets all rows from the others.
     ///
     /// # Errors
-    /// Unless a majority of the voters is without it, has equal rows, and passes an integrity check. Also if the pod works and has those rows.
+    /// Unless the others keep their quorum without it, their rows outrank its own, and one of them has an intact database and an
+    /// intact stored snapshot. Also if the pod works and has those rows.
     pub async fn prepare_rebuild(&self, pod: &str) -> Result<Recovery> {
         self.check_not_stopped().await?;
         let current = self.options.retry_for(SETTLING, || async {
             let current = self.observe_in_detail().await?;
-            recovery::check_rebuild(&current.seen, pod).map(|()| current)
+            spare::check_rebuild(&current.seen, pod).map(|()| current)
         });
-        let current = current.await?;
-        let rows = self.compare(&current).await?;
-        let recovery = recovery::rebuild(&current.seen, pod, &rows)?;
-        if matches!(recovery.action, Action::Rebuild(_)) {
-            Box::pin(self.check_source_of_rows(&current, pod, &rows)).await?;
+        let advice =
+            format!("If a copy is damaged, this names the way out: {}", self.commands().rqchart("status", "--rows"));
+        let current = current.await.map_err(|it| if it.kind() == ErrorKind::Refused { it.and(&advice) } else { it })?;
+        let mut examination = self.examine_databases(current).await?;
+        if recovery::is_rebuilt(&examination.diagnosis(), pod) {
+            return Box::pin(self.prepare_recovery(None)).await;
         }
-        Ok(recovery)
+        if examination.diagnosis().is_right(pod) {
+            self.check_snapshot_of(&mut examination, pod).await; // it may be the reason
+        }
+        self.check_sources(&mut examination, Some(pod)).await;
+        recovery::rebuild(&examination.diagnosis(), pod)
     }
 
     /// Proposes to give up Kubernetes nodes. The caller vouches that these machines are off, and won't return.
@@ -84,18 +101,18 @@ impl Release {
     pub async fn prepare_move(&self, pod: &str) -> Result<Recovery> {
         self.check_not_stopped().await?;
         let (current, plan) = self.plan_move(pod).await?;
-        let rows = if plan.keeps_disk { None } else { Some(self.compare(&current).await?) };
-        let recovery = recovery::propose_move(&current.seen, plan, rows.as_ref())?;
-        if let Some(rows) = &rows {
-            Box::pin(self.check_source_of_rows(&current, pod, rows)).await?;
+        if plan.keeps_disk {
+            return recovery::propose_move(&current.seen, plan, None);
         }
-        Ok(recovery)
+        let mut examination = self.examine_databases(current).await?;
+        self.check_sources(&mut examination, Some(pod)).await;
+        recovery::propose_move(&examination.current.seen, plan, Some(&examination.diagnosis()))
     }
 
-    /// Makes a repair, waits until the pods are members, and compares their rows. Pods that stay down for another reason, such
-    /// as a dead node, are listed as not compared.
+    /// Makes a repair, waits until the pods are members, and checks and compares their rows. Pods that stay down for another
+    /// reason, such as a dead node, are listed as not compared. If more pods need a repair, the result has the next one.
     ///
-    /// A rebuild first saves the pod's data in a new file, if it answers. Without a leader, the newest database is saved there.
+    /// A rebuild first saves the pod's data in a new file, if it answers, and also if that data is damaged. Without a leader, the newest database is saved there.
     ///
     /// If this is interrupted, no data is lost, and a second run finishes the work.
     ///
@@ -117,7 +134,7 @@ impl Release {
     pub async fn recover(&self, recovery: &Recovery, save_as: &Path) -> Result<Comparison> {
         let work = async {
             self.remove_blockers().await?;
-            let repaired = Box::pin(self.repair(&recovery.action, save_as)).await;
+            let repaired = Box::pin(self.repair(recovery, save_as)).await;
             let removed = self.remove_blockers().await;
             repaired.and_then(|rows| removed.map(|()| rows))
         };
@@ -125,7 +142,7 @@ impl Release {
         self.lock().hold(work).await
     }
 
-    async fn repair(&self, action: &Action, save_as: &Path) -> Result<Comparison> {
+    async fn repair(&self, Recovery { action, suspects, .. }: &Recovery, save_as: &Path) -> Result<Comparison> {
         match action {
             Action::Survive { survivor, leader } => {
                 self.save_before_repair(save_as).await?;
@@ -136,10 +153,11 @@ impl Release {
                     _ => return Err(Error::cluster_changed()),
                 }
             }
-            Action::Rebuild(pod) => self.rebuild(pod, save_as).await?,
+            Action::Rebuild(pod, refill) => self.rebuild(pod, refill, save_as).await?,
+            Action::Lead(source) => self.transfer_leadership(source).await?,
             Action::Start(_) => self.save_before_repair(save_as).await?,
             Action::GiveUp(loss) => self.give_up(loss, save_as).await?,
-            Action::Move(plan) => self.relocate(plan).await?,
+            Action::Move(plan, refill) => self.relocate(plan, refill.as_ref()).await?,
             Action::Finish => {}
         }
         self.restart_outsiders().await?;
@@ -147,11 +165,20 @@ impl Release {
         let current = self.wait_for(|seen| recovery::check_done(seen, action)).await?;
         current.leader().map_err(|error| error.after("this step is done, but it wasn't enough"))?;
         self.note_repair(None).await?;
-        match self.compare(&current).await {
-            // The repair needs no user who may take backups.
-            Err(error) if error.kind() == ErrorKind::Forbidden => Ok(Comparison::impossible(&current.seen, &error)),
-            result => result,
+        // The repair needs no user who may take backups.
+        if let Err(error) = current.leader()?.0.access.login("backup") {
+            return Ok(Comparison::impossible(&current.seen, &error));
         }
+        let mut examination = self.examine_databases(current).await?;
+        for pod in suspects {
+            self.check_snapshot_of(&mut examination, pod).await;
+        }
+        let rebuilt = examination.current.seen.sets[0].recovering.clone();
+        let rebuilt = rebuilt.filter(|_| !matches!(action, Action::Survive { .. } | Action::GiveUp(_)));
+        let differs_again = rebuilt.filter(|pod| examination.diagnosis().is_outvoted(pod));
+        self.note_second_difference(&mut examination.current.seen, differs_again).await?;
+        self.check_sources(&mut examination, None).await;
+        Ok(Comparison::new(&examination.diagnosis()))
     }
 
     /// Waits until a check passes, and meanwhile starts the pods that wait for their turn.
@@ -174,9 +201,23 @@ impl Release {
             return Ok(());
         };
         self.options.step(&format!("Saving the data of {} in {}", pod.name, file.display()));
+        let warn = |error: Error| self.options.step(&format!("warning: no backup was saved: {error}"));
         match self.save_follower(&current, pod, state, file).await {
             Ok(copy) => copy.gaps.iter().for_each(|gap| self.options.step(&format!("  {gap}"))),
-            Err(error) => self.options.step(&format!("warning: no backup was saved: {error}")),
+            Err(error) if error.is_damage() => {
+                self.save_unchecked(&pod.name, file).await.map(drop).unwrap_or_else(warn);
+            }
+            Err(error) => warn(error),
+        }
+        Ok(())
+    }
+
+    /// Notes on the StatefulSet that a rebuild hasn't helped a pod, so that `status` doesn't advise another. `None` removes the note.
+    pub(super) async fn note_second_difference(&self, seen: &mut Observation, pod: Option<String>) -> Result<()> {
+        if seen.sets[0].differs_again != pod {
+            self.patch_set(&self.voters().name, &json!({ "metadata": { "annotations": { DIFFERS_AGAIN: pod } } }))
+                .await?;
+            seen.sets[0].differs_again = pod;
         }
         Ok(())
     }

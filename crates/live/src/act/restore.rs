@@ -15,10 +15,13 @@ use crate::connect::release::Release;
 use crate::error::{Error, Result, permitted};
 use crate::judge::change::backups::backup_job;
 use crate::judge::change::resume::end_wait;
+use crate::judge::diagnosis::diagnose;
 use crate::judge::room;
 use crate::observe::backup_file::{self, Checked, Source};
 use crate::observe::content::Content;
+use crate::observe::copies::Copies;
 use crate::observe::gather::{Depth, LiveObservation};
+use crate::observe::observation::SeenPod;
 use crate::observe::page_hash::PageHash;
 use crate::observe::revision::application::{Event, applied_application};
 use crate::observe::revision::{self, Revision};
@@ -46,6 +49,10 @@ pub struct Restore {
     /// How many pods must send their whole database for the comparison after the load. That is none, unless the user lacks the
     /// RBAC permission `pods/exec`.
     pub pods_to_download: u64,
+    /// Whether a pod has found its database damaged. The leader's may then not be the one to save.
+    has_damage: bool,
+    /// A pod that can't open its data, so that it won't get the backup.
+    broken_pod: Option<String>,
     file: Checked,
     /// The hash of the pages that were checked.
     pages: PageHash,
@@ -62,9 +69,10 @@ impl Release {
         self.prepare_checked(name, file, content).await
     }
 
-    /// Like [`prepare_restore`](Self::prepare_restore), but if no leader answers, the restore first deletes all pods and their disks.
+    /// Like [`prepare_restore`](Self::prepare_restore), but the restore first deletes all pods and their disks if no leader answers,
+    /// or if they have damage that neither a rebuild nor a load repairs.
     ///
-    /// That is the way out if the Raft log has a write that never ends, or if a recovery fails because of an open transaction.
+    /// That is also the way out if the Raft log has a write that never ends, or if a recovery fails because of an open transaction.
     ///
     /// # Errors
     /// As for `prepare_restore`. Also if a disk can't be replaced.
@@ -77,6 +85,9 @@ impl Release {
             (PageHash::read_file(file.path()).await?, needs_scale_in(&current.seen, content.bytes));
         let replaced_bytes = room::database_bytes(&current.seen);
         let pods_to_download = self.pods_to_download(&current).await;
+        // A busy pod can't be checked, but has the newest rows.
+        let is_broken = current.seen.pods.iter().any(SeenPod::cannot_open_data) && current.busy_node().is_none();
+        let has_damage = is_broken || current.seen.leader().is_some();
         Ok(Restore {
             name,
             content,
@@ -85,6 +96,8 @@ impl Release {
             pods_to_download,
             starts_empty: false,
             starts_over: true,
+            has_damage,
+            broken_pod: None,
             file,
             pages,
         })
@@ -97,7 +110,9 @@ impl Release {
             Source::File(path) => {
                 backup_file::check_journal(path)?;
                 let name = path.display().to_string();
-                let checked = backup_file::check(Checked::Given(path.to_owned()), &name, &self.options).await;
+                let checked =
+                    backup_file::check(Checked::Given(path.to_owned()), &name, self.has_extensions(), &self.options)
+                        .await;
                 let (file, content) = checked.map_err(|bad| bad.into_error(&name))?;
                 return Ok((name, file, content));
             }
@@ -181,6 +196,8 @@ impl Release {
             scales_in: false,
             starts_empty: false,
             starts_over: false,
+            has_damage: false,
+            broken_pod: None,
             pods_to_download: self.pods_to_download(&current).await,
             file,
             pages,
@@ -200,8 +217,21 @@ impl Release {
                 self.commands().status()
             ));
         }
-        let content = restore.content.clone().for_node(leader).await;
-        Ok(Restore { content, replaced_bytes: state.database_bytes, scales_in, ..restore })
+        let broken_pod = current.seen.pods.iter().find(|pod| pod.cannot_open_data()).map(|pod| pod.name.clone());
+        if let Some(pod) = broken_pod.as_ref().filter(|_| scales_in) {
+            let rows = self.commands().rqchart("status", "--rows");
+            return Err(Error::refused(format!(
+                "{pod} can't open its data, and a backup of this size needs all pods. This names the way out: {rows}"
+            )));
+        }
+        // Now, so that clients don't wait for it.
+        self.options.step("Checking the database of each pod");
+        let (content, copies) =
+            tokio::join!(restore.content.clone().for_node(leader), Box::pin(Copies::ask_pods(&current)));
+        let damage = diagnose(&current.seen, &copies).evidence();
+        damage.iter().for_each(|sentence| self.options.step(&format!("warning: {sentence}")));
+        let (has_damage, replaced_bytes) = (!damage.is_empty(), state.database_bytes);
+        Ok(Restore { content, replaced_bytes, scales_in, has_damage, broken_pod, ..restore })
     }
 
     async fn observe_before_restore(&self) -> Result<LiveObservation> {
@@ -217,7 +247,10 @@ impl Release {
     }
 
     /// Saves the present data in a new file, replaces it on all nodes, and compares each node with the backup. Returns what was saved.
-    /// That has 0 bytes, and there is no file, if a pod that [starts empty](Restore::starts_empty) had no usable database.
+    /// That has 0 bytes, and there is no file, if a pod that [starts empty](Restore::starts_empty) had no database.
+    ///
+    /// If pods are damaged, the file gets an intact copy, or else a damaged one. Copies that may have other rows are saved beside it,
+    /// and steps of the progress name them.
     ///
     /// The Services for clients are closed meanwhile, and the pods restart if clients go on writing. Steps of the progress warn if
     /// clients can't be kept away. Their writes are then saved in a second file, or may be lost.
@@ -245,18 +278,21 @@ impl Release {
 
     async fn replace_data(&self, restore: &Restore, save_as: &Path) -> Result<Content> {
         new_part(save_as)?; // before any client is locked out
-        let has_leader = !restore.starts_empty && !restore.starts_over;
+        let has_leader =
+            !restore.starts_empty && (!restore.starts_over || self.observe().await?.seen.leader().is_some());
         if !has_leader {
             self.close_services().await?;
         } else if !self.keep_clients_away().await? {
             self.options.step("warning: clients are still writing, and can't be kept away");
         }
         self.options.step(&format!("Saving the present data in {}", save_as.display()));
-        let position = if has_leader { Some(self.position().await?) } else { None };
-        let saved = match (restore.starts_empty, restore.starts_over) {
-            (true, _) => self.start_empty(restore, save_as).await?,
-            (_, true) => Box::pin(self.start_over(save_as)).await?,
-            _ => self.back_up(save_as).await?,
+        let position = if has_leader && !restore.starts_over { Some(self.position().await?) } else { None };
+        let saved = if restore.starts_empty {
+            self.start_empty(restore, save_as).await?
+        } else if restore.starts_over {
+            Box::pin(self.start_over(restore, save_as)).await?
+        } else {
+            Box::pin(self.save_replaced(restore, save_as, self.back_up_leader(save_as))).await?
         };
         let work = async {
             let file = name_for_newer(save_as);
@@ -270,6 +306,22 @@ impl Release {
         }
     }
 
+    /// Saves the data that a restore replaces. `usual` does that unless a copy is damaged.
+    async fn save_replaced(
+        &self,
+        restore: &Restore,
+        file: &Path,
+        usual: impl Future<Output = Result<Content>>,
+    ) -> Result<Content> {
+        if !restore.has_damage {
+            match usual.await {
+                Err(error) if error.is_damage() => self.options.step(&format!("warning: {error}")),
+                saved => return saved,
+            }
+        }
+        Box::pin(self.save_all_copies(file, restore.starts_over)).await
+    }
+
     /// Saves the database in a file if clients have changed it since a position, at which it had a known content.
     pub(super) async fn save_writes(&self, since: Option<&Position>, known: &Content, file: &Path) -> Result<Position> {
         let attempt = || async {
@@ -277,7 +329,14 @@ impl Release {
             let (leader, state) = current.leader()?;
             let position = Position::new(leader, state);
             let is_unchanged = since.is_some_and(|since| since.is_unchanged_in(&position));
-            if !is_unchanged && self.save_if_newer((leader, state), known, file).await? {
+            let is_newer = !is_unchanged
+                && match self.save_if_newer((leader, state), known, file).await {
+                    Err(error) if error.is_damage() => {
+                        Box::pin(self.save_all_copies(file, false)).await.map(|_| true)?
+                    }
+                    result => result?,
+                };
+            if is_newer {
                 self.options.step(&format!(
                     "warning: clients have written meanwhile. The load replaces that data, so it is saved in {}",
                     file.display()

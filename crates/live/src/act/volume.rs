@@ -60,7 +60,7 @@ impl Volume<'_> {
     pub(crate) async fn download_database(&self, file: &Path) -> Result<String> {
         let folder = self.run(&["folder"]).await?;
         if folder.is_empty() {
-            return Err(Error::refused(format!("the volume of {} has no database file", self.pod)));
+            return Err(Error::damaged(format!("the volume of {} has no database file", self.pod)));
         }
         let time = self.run(&["time", &folder]).await?;
         self.download_folder(&folder, file).await.map(|()| time)
@@ -76,7 +76,7 @@ impl Volume<'_> {
         let path = file.to_owned();
         let merge = move || rusqlite::Connection::open(path)?.pragma_update(None, "journal_mode", "DELETE");
         let merged = tokio::task::spawn_blocking(merge).await.expect("it returns its errors");
-        merged.map_err(|error| Error::refused(format!("the database file of {} is damaged: {error}", self.pod)))
+        merged.map_err(|error| Error::damaged(format!("the database file of {} is damaged: {error}", self.pod)))
     }
 
     /// Moves all files of rqlited into another folder of the volume, and returns that.

@@ -8,6 +8,7 @@ use k8s_openapi::api::core::v1::{ConfigMap, Pod};
 use k8s_openapi::jiff::Timestamp;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
+use rqchart::internal::views::PodView;
 use rqchart::plan::inventory::named_by_scripts;
 use rqchart_core::plan::{Set, SetRole};
 use rqchart_core::settings::DnsLabel;
@@ -18,6 +19,7 @@ use crate::connect::gate::Gate;
 use crate::connect::guard::Guard;
 use crate::connect::kubernetes::{Api, is_readers};
 use crate::connect::lease::Lock;
+use crate::connect::rqlite::loads_extensions;
 use crate::error::{Error, Result};
 use crate::options::Options;
 
@@ -79,6 +81,11 @@ impl Release {
 
     pub(crate) fn voters(&self) -> &Set {
         &self.sets[0]
+    }
+
+    /// Whether its pods load extensions of SQLite.
+    pub(crate) fn has_extensions(&self) -> bool {
+        self.objects.iter().any(|set| loads_extensions(PodView::template_of(set)))
     }
 
     /// Returns the names of a pod and of its container that runs rqlited.

@@ -10,7 +10,7 @@ mod tls;
 use std::time::Duration;
 
 use hyper::Method;
-use rqchart::internal::views::items;
+use rqchart::internal::views::{PodView, items};
 use rqchart_core::topology::HTTP_PORT;
 use serde_json::{Value, json};
 use tokio::io::DuplexStream;
@@ -33,6 +33,11 @@ pub(crate) const SNAPSHOT_FAILED: &str = "pre-backup snapshot failed";
 /// An open port, and the time that the API server has taken for it.
 type Port = ((DuplexStream, Tunnel), Duration);
 
+/// Whether an rqlited in a pod loads extensions of SQLite.
+pub(crate) fn loads_extensions(pod: PodView<'_>) -> bool {
+    pod.all_containers().any(|container| container.flag("extensions-path").is_some_and(|paths| !paths.is_empty()))
+}
+
 /// The rqlited of a pod.
 #[derive(Clone)]
 pub(crate) struct Node {
@@ -43,6 +48,8 @@ pub(crate) struct Node {
     /// Whether to connect from inside the container, because no port can be forwarded.
     pub(crate) is_relayed: bool,
     pub(crate) cpu_limit_millis: Option<u64>,
+    /// Whether it loads extensions of SQLite.
+    pub(crate) has_extensions: bool,
 }
 
 impl Node {
@@ -106,6 +113,11 @@ impl Node {
         Ok(UploadCounts { failed: count("num_uploads_fail"), found_in_store: count("num_uploads_skipped_id") })
     }
 
+    /// Returns how many snapshots it has failed to store since its start, such as those from the leader with a wrong checksum.
+    pub(crate) async fn failed_snapshots(&self) -> Result<u64> {
+        Ok(self.counters("snapshot").await?["sink_errors"].as_u64().unwrap_or_default())
+    }
+
     /// Removes a member. That also succeeds if it is none.
     pub(crate) async fn remove(&self, member: &str) -> Result<()> {
         let body = json!({ "id": member }).to_string();
@@ -117,9 +129,10 @@ impl Node {
         self.connect().await?.ask(Method::POST, "/db/load", "load", "SELECT 1".to_owned()).await.map(drop)
     }
 
-    /// Transfers the leadership to another voter.
-    pub(crate) async fn step_down(&self) -> Result<()> {
-        self.connect().await?.ask(Method::POST, "/leader?wait", "leader-ops", String::new()).await.map(drop)
+    /// Transfers the leadership to a certain voter, or to any other.
+    pub(crate) async fn step_down(&self, successor: Option<&str>) -> Result<()> {
+        let body = successor.map(|id| json!({ "id": id }).to_string()).unwrap_or_default();
+        self.connect().await?.ask(Method::POST, "/leader?wait", "leader-ops", body).await.map(drop)
     }
 
     /// Returns the members that answer this node.

@@ -4,9 +4,11 @@ pub(crate) mod application;
 mod backups;
 mod capacity;
 pub(crate) mod certificates;
+mod copies;
 mod crashes;
 mod disks;
 mod kube_nodes;
+pub(crate) mod logins;
 mod memory;
 pub(crate) mod neighbours;
 pub(crate) mod objects;
@@ -26,10 +28,7 @@ use serde::{Deserialize, Serialize};
 use crate::connect::commands::Commands;
 use crate::error::Error;
 use crate::judge::outage::{self, Outage};
-use crate::observe::observation::{Backups, Observation, Phase, SeenPod};
-
-/// Pods are asked at slightly different times, so a small lag is normal while clients write.
-const MAX_LAG: u64 = 1000;
+use crate::observe::observation::{Backups, MAX_LAG, Observation, Phase, SeenPod};
 
 /// Something that is wrong with a release.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -140,6 +139,9 @@ pub enum ProblemKind {
     BackupNamesShared,
     ApplicationFailing,
     SnapshotsBlocked,
+    RowsDiffer,
+    CannotCatchUp,
+    LoginRefused,
 }
 
 impl Problem {
@@ -181,6 +183,7 @@ pub(crate) fn find(seen: &Observation, backups: &Backups) -> Vec<Problem> {
     let causes = pods::causes(seen);
     // Unfinished work needs the nodes and room on the disks.
     let mut problems = [causes.clone(), unfinished_work(seen)].concat();
+    problems.extend(seen.pods.iter().filter_map(|pod| copies::damaged_snapshot(seen, pod)));
     problems.extend(seen.pods.iter().filter_map(|pod| disks::no_room_for_snapshot(seen, pod)));
     // The silence of pods that can't be asked says nothing about the quorum.
     if !seen.lacks_credentials {
@@ -241,7 +244,9 @@ fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
         let next = "stop the clients that write, and see rqchart explain two-clusters";
         return Some(Problem::error(ProblemKind::TwoClusters, message, next.to_owned()));
     }
-    if leaders.len() == 1 || seen.pods.iter().any(|pod| pod.leader_while_busy.is_some()) {
+    // A pod that is busy or can't be asked may lead.
+    if leaders.len() == 1 || seen.pods.iter().any(|pod| pod.leader_while_busy.is_some() || pod.is_ready_without_login())
+    {
         return None;
     }
     let log = seen.log_command(&format!("{}-0", voters.name));

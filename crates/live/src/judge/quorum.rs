@@ -22,7 +22,7 @@ pub(crate) fn check_pods(seen: &Observation, is_needed: impl Fn(&SeenPod) -> boo
 pub(crate) fn check_quorum(seen: &Observation) -> Result<()> {
     check_leader(seen)?;
     let voters: Vec<_> = seen.leader().into_iter().flat_map(|(_, leader)| leader.voters()).collect();
-    let up = voters.iter().filter(|voter| seen.is_in_contact(&voter.id)).count();
+    let up = voters.iter().filter(|voter| seen.can_stand_in(&voter.id)).count();
     if up * 2 > voters.len() {
         return Ok(());
     }

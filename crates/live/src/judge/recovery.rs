@@ -4,6 +4,7 @@
 
 mod lost;
 mod proposal;
+mod rebuild;
 mod relocate;
 
 use crate::connect::rqlite::NodeState;
@@ -11,13 +12,13 @@ use crate::error::{Error, Result};
 use crate::judge::outage::{self, Outage};
 use crate::judge::placement;
 use crate::observe::observation::{Fault, KubeNode, Observation, SeenPod};
-use crate::observe::rows::Comparison;
 use proposal::proposal;
 
 pub use proposal::{DiskState, Recovery};
 
 pub(crate) use lost::{give_up, without_disks};
-pub(crate) use proposal::{Action, Blocker, Loss, Move};
+pub(crate) use proposal::{Action, Blocker, Loss, Move, Refill};
+pub(crate) use rebuild::{is_rebuilt, needs_other_leader, other_leader, rebuild};
 pub(crate) use relocate::{plan_move, propose_move};
 
 const ROWS_LOST: &str =
@@ -160,112 +161,18 @@ fn silent(seen: &Observation, pods: &[String]) -> Error {
     }
 }
 
-fn wanted_pod<'a>(seen: &'a Observation, name: &str) -> Result<&'a SeenPod> {
-    seen.pod(name).filter(|pod| pod.is_wanted).ok_or_else(|| Error::refused(format!("the release has no pod {name}")))
-}
-
-/// Only its kubelet can end the deletion of a pod.
-fn check_node_works(seen: &Observation, pod: &SeenPod) -> Result<()> {
-    let Some(node) = pod.node.as_deref().filter(|_| pod.is_unreachable || seen.dead_home_of(pod).is_some()) else {
-        return Ok(());
-    };
-    let command = seen.commands.give_up([node].into_iter());
-    Err(Error::refused(format!(
-        "{} can't be stopped, because its node {node} doesn't answer. If that won't return: {command}",
-        pod.name
-    )))
-}
-
-/// Checks that the cluster keeps its quorum without a pod.
-fn check_spare(seen: &Observation, name: &str) -> Result<()> {
-    let Some((_, leader)) = seen.leader() else {
-        return Err(Error::failed(format!("this repair needs one leader. This says more: {}", seen.commands.status())));
-    };
-    let others = leader.voters().filter(|voter| voter.id != name && seen.is_in_contact(&voter.id)).count();
-    let needed = leader.majority();
-    let message = format!("without {name}, {others} voters would be left, but a quorum needs {needed}");
-    if others < needed { Err(Error::refused(message)) } else { Ok(()) }
-}
-
-/// Checks what needs no comparison of rows.
-pub(crate) fn check_rebuild(seen: &Observation, name: &str) -> Result<()> {
-    let pod = wanted_pod(seen, name)?;
-    check_node_works(seen, pod)?;
-    check_spare(seen, name)?;
-    match pod.claim.as_ref().filter(|claim| pod.has_volume && !claim.is_provisioned) {
-        Some(claim) => Err(Error::refused(format!(
-            "the volume of {} was made by hand, so a new claim would get none. Replace the volume, the claim and the pod yourself",
-            claim.name
-        ))),
-        None => Ok(()),
-    }
-}
-
-fn check_others_agree(seen: &Observation, name: &str, rows: &Comparison) -> Result<()> {
-    let (_, leader) = seen.leader().expect("check_rebuild has found it");
-    let agreeing = leader.voters().filter(|voter| voter.id != name && rows.equal.contains(&voter.id)).count();
-    if agreeing < leader.majority() {
-        let command = seen.commands.rqchart("status", "--rows");
-        return Err(Error::refused(format!(
-            "the other voters aren't known to have equal rows, so {name} may be the one that is right: {command}"
-        )));
-    }
-    Ok(())
-}
-
-/// Returns the voter whose database must pass an integrity check before the disk of a pod is deleted. Equal hashes can be those of
-/// equally damaged files. The leader comes first, because the new disk gets its database.
-pub(crate) fn source_of_rows<'a>(seen: &'a Observation, name: &str, rows: &Comparison) -> Result<&'a str> {
-    let (leader, state) = seen.leader().ok_or_else(Error::cluster_changed)?;
-    let mut voters = [&leader.name].into_iter().chain(state.voters().map(|voter| &voter.id));
-    let source = voters.find(|voter| *voter != name && rows.equal.contains(voter));
-    source.map(String::as_str).ok_or_else(Error::cluster_changed)
-}
-
-/// Explains why a pod keeps its disk, after the database of the [source](source_of_rows) has failed its check.
-pub(crate) fn others_are_damaged(seen: &Observation, name: &str, damage: Error) -> Error {
-    let save = seen.commands.rqchart("backup", "--without-leader -o rescued.sqlite");
-    damage
-        .and(&format!(
-            "Most voters have that same database, so the disk of {name} may be the only intact one. It stays"
-        ))
-        .and(&format!("This saves the database of an intact pod: {save}"))
-        .and("Load that or an older backup into a new release: docs/repairs.md#most-pods-are-damaged")
-}
-
-pub(crate) fn rebuild(seen: &Observation, name: &str, rows: &Comparison) -> Result<Recovery> {
-    check_others_agree(seen, name, rows)?;
-    let pod = wanted_pod(seen, name)?;
-    let is_deleted = pod.is_losing_disk();
-    if seen.sets[0].recovering.as_deref() == Some(name) && !is_deleted && !rows.differs(name) {
-        return propose(seen, None);
-    }
-    if rows.equal.iter().any(|pod| pod == name) && !is_deleted {
-        return Err(Error::refused(format!(
-            "{name} works and has the same rows as the others: there is nothing to repair"
-        )));
-    }
-    let summary =
-        format!("The pod {name} and its disk are deleted. It gets all rows from the leader, like a new member.");
-    let risk = match &pod.state {
-        Some(state) if state.has_data() => {
-            format!("Rows that only {name} has are gone from the cluster. Its data is saved in a file first.")
-        }
-        _ => format!("The data of {name} can't be saved first. A majority of the voters has all confirmed rows."),
-    };
-    Ok(proposal(seen, summary, vec![risk], Action::Rebuild(name.to_owned())))
-}
-
 /// Checks that a repair has done all that it can. Pods with a problem that it doesn't repair aren't waited for.
 pub(crate) fn check_done(seen: &Observation, action: &Action) -> Result<()> {
+    let is_repaired = |pod: &SeenPod| seen.sets[0].recovering.as_ref() == Some(&pod.name);
     let is_needed = |pod: &SeenPod| match action {
-        Action::Move(plan) => plan.pod == pod.name,
+        Action::Move(plan, _) => plan.pod == pod.name,
         Action::Start(_) | Action::GiveUp(_) => {
             let has_bad_disk = matches!(pod.fault, Some(Fault::FullDisk | Fault::DamagedData));
             let is_other = matches!(action, Action::Start(pods) if !pods.contains(&pod.name));
             !(has_bad_disk || placement::is_stranded(seen, pod) || is_other && placement::is_stuck(seen, pod))
         }
         Action::Finish if pod.fault == Some(Fault::FullDisk) => false,
+        Action::Finish | Action::Rebuild(..) | Action::Lead(_) if pod.cannot_open_data() && !is_repaired(pod) => false,
         _ => seen.dead_home_of(pod).is_none(),
     };
     if seen.leaders().count() == 0 {

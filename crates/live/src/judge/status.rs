@@ -5,7 +5,8 @@ use rqchart_core::sql::{Volatile, summarize};
 use serde::Serialize;
 
 use crate::error::{Error, Result};
-use crate::judge::problems::{self, Problem, ProblemKind, neighbours};
+use crate::judge::comparison::Comparison;
+use crate::judge::problems::{self, Problem, ProblemKind, logins, neighbours};
 use crate::judge::workloads::WorkloadStatus;
 use crate::judge::{placement, room};
 use crate::observe::certificates;
@@ -35,7 +36,7 @@ pub struct Status {
     pub voters: Option<usize>,
     /// How many more of them may fail before writes stop.
     pub may_fail: Option<usize>,
-    /// The Kubernetes nodes whose loss would stop writes now. `None` without a leader.
+    /// The Kubernetes nodes whose loss would stop writes now. `None` without a leader, or if pods are known to be damaged.
     pub critical_nodes: Option<Vec<String>>,
     /// The same for zones. Also `None` if the zone of a voter is unknown.
     pub critical_zones: Option<Vec<String>>,
@@ -72,7 +73,8 @@ pub struct PodStatus {
     pub name: String,
     /// Its role in the cluster.
     pub role: Role,
-    /// Whether it is Ready and follows the leader. For Kubernetes, a pod can also be Ready without one.
+    /// Whether it is Ready and follows the leader. For Kubernetes, a pod can also be Ready without one. If its role is
+    /// [unknown](Role::Unknown), this is what Kubernetes says.
     pub is_ready: bool,
     /// How many committed log entries it hasn't applied.
     pub lag: Option<u64>,
@@ -107,6 +109,28 @@ pub enum Role {
     Down,
     /// It has a leader, but doesn't tell its state, as during a long write.
     Busy,
+    /// It runs, but refuses rqchart's login, or rqchart has none for it.
+    Unknown,
+}
+
+impl Status {
+    /// Adds what a comparison has found. Its diagnosis replaces the guesses that were made without reading a database.
+    #[doc(hidden)] // for the CLI
+    pub fn add_comparison(&mut self, rows: &Comparison) {
+        let Some(diagnosis) = rows.problem.clone() else { return };
+        if !diagnosis.is_error {
+            return self.problems.push(diagnosis);
+        }
+        let is_guess = |it: &mut Problem| matches!(it.id, ProblemKind::DataDamaged | ProblemKind::CannotCatchUp);
+        let guesses: Vec<_> = self.problems.extract_if(.., is_guess).collect();
+        for effect in self.problems.iter_mut().filter(|it| guesses.iter().any(|guess| guess.next == it.next)) {
+            effect.next.clone_from(&diagnosis.next);
+        }
+        self.problems.insert(0, diagnosis);
+        self.is_healthy = false;
+        self.may_fail = self.may_fail.map(|margin| margin.min(rows.margin));
+        (self.critical_nodes, self.critical_zones) = (None, None);
+    }
 }
 
 /// Returns the state of a release, with its problems in their order. Fails if the fault is on the way to the pods.
@@ -122,7 +146,8 @@ pub(crate) fn decide(facts: StatusFacts) -> Result<Status> {
     }
     outdated.retain(|file| !(file.is_ca && of_tls.forbid_rolling_restart));
     problems.extend(of_tls.problems);
-    let current = current.reached()?;
+    let without_login = logins::describe(&current.seen);
+    let current = current.reached().map_err(|error| without_login.iter().fold(error, |error, fact| error.and(fact)))?;
     let mut unknown = current.unread;
     unknown.extend(objects.unread.into_iter().map(|error| ("some objects", error)));
     let mut backups = backups.map_err(|error| unknown.push(("the scheduled backups", error))).ok();
@@ -138,6 +163,7 @@ pub(crate) fn decide(facts: StatusFacts) -> Result<Status> {
     let mut known = backups.clone().unwrap_or_default();
     known.faults.extend(upload_faults);
     problems.extend(problems::restarts::find(&seen, &outdated, objects.owner.is_some()));
+    problems.extend(logins::find(&seen, &problems).filter(|_| !of_tls.explain_silence));
     let container = &seen.sets[0].container;
     problems.extend(facts.old_uploads.iter().map(|it| problems::old_upload::describe(&seen.commands, container, it)));
     problems.extend(problems::find(&seen, &known));
@@ -207,13 +233,14 @@ fn object_problems(StatusFacts { current, objects, upload_faults, .. }: &StatusF
 }
 
 fn critical(seen: &Observation, margin: Option<usize>, place: fn(&SeenPod) -> Option<&str>) -> Option<Vec<String>> {
-    let voters = seen.leader()?.1.voters().filter(|voter| seen.is_in_contact(&voter.id));
+    let voters = seen.leader()?.1.voters().filter(|voter| seen.can_stand_in(&voter.id));
     placement::crowded(&voters.filter_map(|voter| seen.pod(&voter.id)).collect::<Vec<_>>(), margin?, place)
 }
 
 fn pod_status(seen: &Observation, pod: &SeenPod) -> PodStatus {
     let role = match &pod.state {
         None if pod.leader_while_busy.is_some() => Role::Busy,
+        None if pod.lacks_login => Role::Unknown,
         None => Role::Down,
         Some(state) if state.is_leader => Role::Leader,
         Some(state) if !state.has_data() => Role::Empty,
@@ -226,7 +253,7 @@ fn pod_status(seen: &Observation, pod: &SeenPod) -> PodStatus {
     PodStatus {
         name: pod.name.clone(),
         role,
-        is_ready: pod.unready.is_none() && (role == Role::Busy || seen.is_in_contact(&pod.name)),
+        is_ready: pod.unready.is_none() && (matches!(role, Role::Busy | Role::Unknown) || seen.can_stand_in(&pod.name)),
         lag: seen.lag(pod),
         version: pod.state.as_ref().map(|state| state.version.clone()),
         disk: pod.disk,

@@ -10,7 +10,7 @@ use rqchart::Manifest;
 use tempfile::TempPath;
 
 use crate::error::{Error, Result};
-use crate::observe::content::{self, BadFile, Content};
+use crate::observe::content::{self, BadFile, Content, Finding};
 use crate::options::Options;
 
 const GZIP: [u8; 2] = [0x1f, 0x8b];
@@ -62,10 +62,24 @@ impl Checked {
     }
 }
 
-/// Decompresses a backup if necessary, and reads all of it.
-pub(crate) async fn check(file: Checked, name: &str, options: &Options) -> Result<(Checked, Content), BadFile> {
+/// Decompresses a backup if necessary, and reads all of it. `has_extensions` says whether the release loads any.
+pub(crate) async fn check(
+    file: Checked,
+    name: &str,
+    has_extensions: bool,
+    options: &Options,
+) -> Result<(Checked, Content), BadFile> {
     options.step(&format!("Checking {name}"));
-    let check = move || unpack(file).and_then(|file| content::read(file.path()).map(|content| (file, content)));
+    let check = move || {
+        let file = unpack(file)?;
+        let examined = content::examine(file.path())?;
+        match &examined.finding {
+            Finding::Replaceable(evidence) if !has_extensions => Err(BadFile::Damaged(format!(
+                "{evidence}. If it was written with an extension such as ICU, add that to rqlite.extensions"
+            ))),
+            _ => Ok((file, examined.judge(has_extensions, None).unless_damaged()?)),
+        }
+    };
     tokio::task::spawn_blocking(check).await.expect("it returns its errors")
 }
 

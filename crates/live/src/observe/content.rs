@@ -1,5 +1,6 @@
 //! Checks a SQLite file, and sums up its rows.
 
+mod check;
 mod hazards;
 mod needs;
 
@@ -9,18 +10,18 @@ use std::fs::File;
 use std::io::Read as _;
 use std::path::Path;
 
-use rqchart_core::plan::{FIND_DAMAGE, MISSING_EXTENSION};
 use rusqlite::types::ValueRef;
 use rusqlite::{Connection, OpenFlags};
 use twox_hash::XxHash3_128;
 
 use crate::error::{Error, Result};
 use crate::observe::extensions::quoted;
+use crate::observe::integrity::{Integrity, describe};
+
+pub(crate) use check::Finding;
 
 const MAGIC: &[u8] = b"SQLite format 3\0";
 pub(crate) const HEADER_BYTES: usize = 100;
-/// SQLite's cache for the integrity check, which looks up each row in each index.
-const CACHE_KIB: i32 = 24 << 10;
 /// A longer value is hashed by itself, so that it isn't copied.
 const MAX_COPIED: usize = 256;
 /// The name that differences in the definitions of tables, indexes, views and triggers have.
@@ -28,7 +29,10 @@ const SCHEMA: &str = "sqlite_schema";
 /// Each node analyzes its tables by itself, so these statistics differ.
 const NO_STATISTICS: &str = "name NOT GLOB 'sqlite_stat[0-9]'";
 
-/// The content of a SQLite file that is intact.
+/// The content of a SQLite file.
+///
+/// The file is intact, unless [`Release::restore`](crate::Release::restore) had to save a damaged database. Then it has the rows
+/// that could be read.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Content {
@@ -40,6 +44,14 @@ pub struct Content {
     internal: BTreeMap<String, Table>,
     hazards: hazards::Hazards,
     needs: needs::Needs,
+    pub(crate) integrity: Integrity,
+}
+
+/// A file that was read as far as possible.
+#[derive(Debug, Clone)]
+pub(crate) struct Examined {
+    pub(crate) content: Content,
+    pub(crate) finding: Finding,
 }
 
 /// The rows of a table.
@@ -50,6 +62,8 @@ pub struct Table {
     pub rows: u64,
     /// The sum of their hashes. A VACUUM can change their order.
     checksum: u128,
+    /// Whether damage has ended the reading, so that it may have more rows.
+    is_partial: bool,
 }
 
 /// Why a file can't be used. The text completes a sentence that begins with its name.
@@ -72,12 +86,26 @@ impl BadFile {
     pub(crate) fn unreadable(error: impl Display) -> Self {
         Self::Unreadable(format!("can't be read: {error}"))
     }
+}
 
-    /// The rows of an integrity check have no error code, so this reads SQLite's message.
-    fn from_sqlite(error: impl Display) -> Self {
-        let message = error.to_string();
-        let is_local = ["disk I/O error", "disk is full", "out of memory"].iter().any(|text| message.contains(text));
-        if is_local { Self::unreadable(error) } else { Self::Damaged(format!("is damaged: {error}")) }
+/// Returns the finding for an error of SQLite. Fails if the cause is on this machine.
+fn finding_of(error: &rusqlite::Error) -> Result<Finding, BadFile> {
+    let message = error.to_string();
+    let is_local = ["disk I/O error", "disk is full", "out of memory"].iter().any(|text| message.contains(text));
+    if is_local { Err(BadFile::unreadable(error)) } else { Ok(Finding::Damage(describe(&message))) }
+}
+
+impl Examined {
+    /// Reads a file without changing it. Damage is no error. `name` is what messages call it.
+    pub(crate) async fn read(path: &Path, name: &str) -> Result<Self> {
+        let path = path.to_owned();
+        let examined = tokio::task::spawn_blocking(move || examine(&path)).await.expect("it returns its errors");
+        examined.map_err(|bad| bad.into_error(name))
+    }
+
+    /// Returns the content with the state that [`Finding::judge`] gives it.
+    pub(crate) fn judge(self, has_extensions: bool, in_pod: Option<&Integrity>) -> Content {
+        Content { integrity: self.finding.judge(has_extensions, in_pod), ..self.content }
     }
 }
 
@@ -87,11 +115,42 @@ impl Content {
         self.tables.values().map(|table| table.rows).sum()
     }
 
-    /// Reads a file without changing it. `name` is what messages call it.
-    pub(crate) async fn read(path: &Path, name: &str) -> Result<Self> {
-        let path = path.to_owned();
-        let content = tokio::task::spawn_blocking(move || read(&path)).await.expect("it returns its errors");
-        content.map_err(|bad| bad.into_error(name))
+    /// Returns whether the file is known to be intact.
+    #[doc(hidden)] // for the CLI
+    pub fn is_intact(&self) -> bool {
+        self.integrity.is_intact()
+    }
+
+    /// Reads a file, and fails if it is damaged. `has_extensions` says whether its rqlited loads any.
+    pub(crate) async fn read(path: &Path, name: &str, has_extensions: bool) -> Result<Self> {
+        Examined::read(path, name).await?.judge(has_extensions, None).unless_damaged().map_err(|it| it.into_error(name))
+    }
+
+    pub(crate) fn unless_damaged(self) -> Result<Self, BadFile> {
+        match self.integrity {
+            Integrity::Damaged(evidence) => Err(BadFile::Damaged(evidence)),
+            _ => Ok(self),
+        }
+    }
+
+    /// Returns the warning for a file that is neither known to be intact nor to be damaged.
+    pub(crate) fn doubt(&self) -> Option<String> {
+        let reason = self.integrity.evidence().filter(|_| self.integrity.is_unknown())?;
+        Some(format!("the file isn't known to be intact: {reason}. An extension of the release can explain that"))
+    }
+
+    /// Whether all rows of a table were counted, or it is known not to exist.
+    pub(crate) fn is_counted(&self, name: &str) -> bool {
+        self.table(name).or(self.table(SCHEMA)).is_some_and(|table| !table.is_partial)
+    }
+
+    /// Whether it has a table with more rows than another content, as far as its rows can be counted. An empty database is intact,
+    /// too. So compared with that, each part that can't be counted has more.
+    pub(crate) fn has_more_than(&self, other: &Self) -> bool {
+        let rows = |content: &Self, name: &str| content.table(name).map(|table| table.rows);
+        let is_empty = other.rows() == 0;
+        let mut tables = self.tables.iter().chain(&self.internal);
+        tables.any(|(name, table)| Some(table.rows) > rows(other, name) || table.is_partial && is_empty)
     }
 
     pub(crate) fn table(&self, name: &str) -> Option<&Table> {
@@ -106,46 +165,35 @@ impl Content {
     }
 }
 
-/// Blocks until it has read all rows.
-pub(crate) fn read(path: &Path) -> Result<Content, BadFile> {
+/// Blocks until it has read all rows that can be read.
+pub(crate) fn examine(path: &Path) -> Result<Examined, BadFile> {
     let file = File::open(path).map_err(BadFile::unreadable)?;
     let (bytes, mut header) = (file.metadata().map_err(BadFile::unreadable)?.len(), Vec::new());
     file.take(HEADER_BYTES as u64).read_to_end(&mut header).map_err(BadFile::unreadable)?;
-    check_header(&header, bytes).map_err(BadFile::Damaged)?;
+    // This stays if not even the schema can be read.
+    let mut all = BTreeMap::from([(SCHEMA.to_owned(), Table { is_partial: true, ..Table::default() })]);
+    if let Err(evidence) = check_header(&header, bytes) {
+        let content = Content { bytes, internal: all, ..Content::default() };
+        return Ok(Examined { content, finding: Finding::Damage(evidence) });
+    }
     let path = std::path::absolute(path).map_err(BadFile::unreadable)?;
     let needs = needs::Needs::read(&path);
-    let (check, all) = std::thread::scope(|scope| {
-        let all = scope.spawn(|| sum_up(&open(&path)?));
-        (check_integrity(&path, &needs), all.join().expect("it returns its errors"))
+    let find = || {
+        let database = open(&path)?;
+        check::find(&database, &stored_tables(&database)?, needs.has_tokenizer())
+    };
+    let (found, summed) = std::thread::scope(|scope| {
+        let summed = scope.spawn(|| sum_up(&open(&path)?, &mut all));
+        (find(), summed.join().expect("it returns its errors"))
     });
-    let all = check.and(all.map_err(BadFile::from_sqlite))?;
+    let mut finding = found.or_else(|error| finding_of(&error))?;
+    if let Err(error) = summed {
+        let of_rows = finding_of(&error)?;
+        finding = if matches!(finding, Finding::Damage(_)) { finding } else { of_rows };
+    }
     let (internal, tables) = all.into_iter().partition(|(name, _)| name.starts_with("sqlite_"));
-    Ok(Content { bytes, tables, internal, hazards: hazards::Hazards::read(&path), needs })
-}
-
-fn check_integrity(path: &Path, needs: &needs::Needs) -> Result<(), BadFile> {
-    let database = open(path).map_err(BadFile::from_sqlite)?;
-    database.pragma_update(None, "cache_size", -CACHE_KIB).map_err(BadFile::from_sqlite)?;
-    // Without its tokenizer, FTS5 ends the check with an error that doesn't say why.
-    if !needs.has_tokenizer() && is_checked(database.query_row(FIND_DAMAGE, [], |row| row.get(0)))? {
-        return Ok(());
-    }
-    // A table needs an extension, so the others are checked one by one. Its own rows are still read for their sum.
-    let of_table = FIND_DAMAGE.replace("pragma_integrity_check", "pragma_integrity_check(?)");
-    for table in stored_tables(&database).map_err(BadFile::from_sqlite)? {
-        is_checked(database.query_row(&of_table, [table], |row| row.get(0)))?;
-    }
-    Ok(())
-}
-
-/// Reads the result of [`FIND_DAMAGE`]. Returns false if SQLite lacks an extension for the check.
-fn is_checked(damage: rusqlite::Result<String>) -> Result<bool, BadFile> {
-    match damage {
-        Err(rusqlite::Error::QueryReturnedNoRows) => Ok(true),
-        Ok(result) => Err(BadFile::from_sqlite(result.lines().take(2).collect::<Vec<_>>().join(" "))),
-        Err(error) if MISSING_EXTENSION.iter().any(|text| error.to_string().contains(text)) => Ok(false),
-        Err(error) => Err(BadFile::from_sqlite(error)),
-    }
+    let hazards = hazards::Hazards::read(&path);
+    Ok(Examined { content: Content { bytes, tables, internal, hazards, needs, ..Content::default() }, finding })
 }
 
 /// SQLite takes an empty file for an empty database, and has only a general message for the other cases.
@@ -204,22 +252,32 @@ fn stored_tables(database: &Connection) -> rusqlite::Result<Vec<String>> {
     )
 }
 
-fn sum_up(database: &Connection) -> rusqlite::Result<BTreeMap<String, Table>> {
+/// Adds the sum of each table, also of those behind a damaged one. Returns the first error.
+fn sum_up(database: &Connection, tables: &mut BTreeMap<String, Table>) -> rusqlite::Result<()> {
     let definitions = format!("SELECT type, name, tbl_name, sql FROM {SCHEMA} WHERE {NO_STATISTICS}");
-    let mut tables = BTreeMap::from([(SCHEMA.to_owned(), sum(database, &definitions)?)]);
+    tables.insert(SCHEMA.to_owned(), sum(database, &definitions)?);
+    let mut first_error = Ok(());
     for name in stored_tables(database)? {
         // Columns that are computed when they are read may need an extension.
         let columns = names(database, "SELECT name FROM pragma_table_xinfo(?) WHERE hidden != 2", &[&name])?;
         let columns: Vec<_> = columns.iter().map(|column| quoted(column)).collect();
-        let table = sum(database, &format!("SELECT {} FROM {} NOT INDEXED", columns.join(", "), quoted(&name)))?;
-        tables.insert(name, table);
+        let query = format!("SELECT {} FROM {} NOT INDEXED", columns.join(", "), quoted(&name));
+        let mut table = Table::default();
+        let result = add_rows(database, &query, &mut table);
+        tables.insert(name, Table { is_partial: result.is_err(), ..table });
+        first_error = first_error.and(result);
     }
-    Ok(tables)
+    first_error
 }
 
 fn sum(database: &Connection, query: &str) -> rusqlite::Result<Table> {
+    let mut table = Table::default();
+    add_rows(database, query, &mut table).map(|()| table)
+}
+
+fn add_rows(database: &Connection, query: &str, table: &mut Table) -> rusqlite::Result<()> {
     let mut statement = database.prepare(query)?;
-    let (columns, mut table) = (statement.column_count(), Table::default());
+    let columns = statement.column_count();
     let (mut rows, mut record) = (statement.query([])?, Vec::new());
     while let Some(row) = rows.next()? {
         record.clear();
@@ -241,10 +299,10 @@ fn sum(database: &Connection, query: &str) -> rusqlite::Result<Table> {
                 ValueRef::Blob(bytes) => add(4, bytes),
             }
         }
-        let hash = XxHash3_128::oneshot(&record);
-        table = Table { rows: table.rows + 1, checksum: table.checksum.wrapping_add(hash) };
+        table.rows += 1;
+        table.checksum = table.checksum.wrapping_add(XxHash3_128::oneshot(&record));
     }
-    Ok(table)
+    Ok(())
 }
 
 #[cfg(test)]

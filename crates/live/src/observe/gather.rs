@@ -20,7 +20,7 @@ use tokio::time::Instant;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Mounted, Node, NodeState};
 use crate::error::{Error, ErrorKind, Result};
-use crate::observe::observation::{Disk, Fault, Observation, Phase, SeenPod};
+use crate::observe::observation::{Disk, Observation, Phase, SeenPod};
 use answers::Answer;
 
 /// How long a pod may take to answer.
@@ -72,6 +72,11 @@ impl LiveObservation {
     /// Returns the StatefulSet of a pod.
     pub(crate) fn set_of(&self, pod: &SeenPod) -> &Manifest {
         self.sets.iter().find(|set| set.name == pod.set).expect("pods are found by their set")
+    }
+
+    /// Returns a pod as Kubernetes has it.
+    pub(crate) fn pod(&self, name: &str) -> Result<&Manifest> {
+        self.pods.iter().find(|pod| pod.name == name).ok_or_else(Error::cluster_changed)
     }
 
     /// Fails if the fault is on the way to the pods. That would otherwise look like a lost quorum.
@@ -132,7 +137,10 @@ impl LiveObservation {
     fn add_answers(&mut self, answers: Vec<Option<Answer>>) {
         let mut refusals = Vec::new();
         for (pod, answer) in self.seen.pods.iter_mut().zip(answers) {
-            let Some(Answer { result, is_unreachable, leader_while_busy, forbidding }) = answer else { continue };
+            let Some(Answer { result, is_unreachable, leader_while_busy, forbidding, lacks_login }) = answer else {
+                continue;
+            };
+            pod.lacks_login = lacks_login;
             self.forbidding = self.forbidding.take().or(forbidding.filter(|_| pod.unready.is_none()));
             let (busy_node, leader_while_busy) = leader_while_busy.unzip();
             self.busy_nodes.extend(busy_node);
@@ -154,6 +162,17 @@ impl LiveObservation {
         self.refusal = refusals.into_iter().next().filter(|_| self.nodes.is_empty());
     }
 
+    /// Asks the members whose log ends before the leader's snapshot.
+    async fn count_failed_snapshots(&mut self) {
+        let Some(index) = self.seen.leader().map(|(_, leader)| leader.snapshot_index) else { return };
+        let behind = self.seen.in_contact().filter(|(_, state)| state.last_entry.1 < index);
+        let behind: Vec<_> = behind.map(|(pod, _)| pod.name.clone()).collect();
+        for pod in self.seen.pods.iter_mut().filter(|pod| behind.contains(&pod.name)) {
+            let count = tokio::time::timeout(PATIENCE, Box::pin(self.nodes[&pod.name].failed_snapshots())).await;
+            pod.failed_snapshots = count.ok().and_then(Result::ok).unwrap_or_default();
+        }
+    }
+
     fn add_details(&mut self, Details { disks, faults, nodes, volumes }: Details) {
         let of_working_pods = self.seen.pods.iter().zip(&disks).filter(|(pod, _)| pod.state.is_some());
         let failure =
@@ -163,8 +182,7 @@ impl LiveObservation {
             pod.disk = disk.unwrap_or_default();
             let is_full = pod.state.is_none() && pod.disk.is_some_and(|disk| disk.free_bytes < MIN_FREE_BYTES);
             pod.has_never_started |= diagnosis.has_ended_empty;
-            let remembered = diagnosis.remembered(pod);
-            pod.fault = diagnosis.fault.or(is_full.then_some(Fault::FullDisk)).or(remembered);
+            pod.fault = diagnosis.fault_of(pod, is_full);
         }
         match nodes {
             Ok(nodes) => {
@@ -188,6 +206,15 @@ impl Release {
     pub(crate) async fn observe_in_detail(&self) -> Result<LiveObservation> {
         let current = self.observe_at(Depth::Causes).await?.reached()?;
         current.check_none_is_busy().map(|()| current)
+    }
+
+    /// Also reads why pods don't run or have restarted, if there is such a pod.
+    pub(crate) async fn observe_with_faults(&self) -> Result<LiveObservation> {
+        let current = self.observe().await?;
+        if current.seen.pods.iter().all(|pod| pod.restarts == 0 && current.seen.lag(pod) == Some(0)) {
+            return Ok(current);
+        }
+        Box::pin(self.observe_at(Depth::Causes)).await?.reached()
     }
 
     /// Observes the release. While clients write, a pod counts as caught up if it has what the leader had a moment ago.
@@ -248,6 +275,7 @@ impl Release {
         if let Some(mut details) = details {
             self.measure_again(&current.seen, &mut details.disks).await;
             current.add_details(details);
+            current.count_failed_snapshots().await;
         }
         Ok(current)
     }

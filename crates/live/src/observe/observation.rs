@@ -21,6 +21,11 @@ pub(crate) use kube_node::{Health, KubeNode, Reach};
 pub(crate) const REPLICAS_BEFORE_RESTORE: &str = "rqchart/replicas-before-restore";
 /// The annotation of the voters' StatefulSet while `recover` works. Its value is the pod that is being repaired.
 pub(crate) const RECOVERING: &str = "rqchart/recovering";
+/// The annotation of the voters' StatefulSet that names a pod whose rows have differed again right after its rebuild.
+pub(crate) const DIFFERS_AGAIN: &str = "rqchart/differs-again";
+
+/// Pods are asked at slightly different times, so a small lag is normal while clients write.
+pub(crate) const MAX_LAG: u64 = 1000;
 
 /// Returns the number of replicas that a StatefulSet remembers for the end of a restore.
 pub(crate) fn replicas_before_restore(set: &Manifest) -> Option<u32> {
@@ -67,6 +72,7 @@ pub(crate) struct SeenSet {
     pub(crate) is_paused: bool,
     pub(crate) replicas_before_restore: Option<u32>,
     pub(crate) recovering: Option<String>,
+    pub(crate) differs_again: Option<String>,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -125,6 +131,10 @@ pub(crate) struct SeenPod {
     pub(crate) state: Option<NodeState>,
     /// Why there is none, although its container runs.
     pub(crate) silence: Option<String>,
+    /// Whether it refuses rqchart's login, or rqchart has none for it. That says nothing about its health.
+    pub(crate) lacks_login: bool,
+    /// How many snapshots it has failed to store. Only a detailed observation asks, and only a member that may need one.
+    pub(crate) failed_snapshots: u64,
     /// The leader that it knows, if it tells that but not its state. rqlited's `/status` waits for a running write.
     pub(crate) leader_while_busy: Option<String>,
 }
@@ -149,8 +159,10 @@ pub(crate) enum Fault {
     /// With the text of the event.
     NotAttached(String),
     FullDisk,
-    /// rqlited can't open its Raft log or its snapshots.
+    /// rqlited can't open its Raft log, its snapshots or its database.
     DamagedData,
+    /// rqlited has exited lately because a stored snapshot is damaged. It runs again, because it needs none to start.
+    DamagedSnapshot,
     /// The SQL for the first start fails, with this message.
     InitSql(String),
     /// The same for the backup of `restore`.
@@ -333,7 +345,7 @@ impl Observation {
 
     /// Returns the pod of a release that has no other, if rqlited can't open its data.
     pub(crate) fn only_pod_if_damaged(&self) -> Option<&SeenPod> {
-        self.pods.first().filter(|pod| self.pods.len() == 1 && pod.fault == Some(Fault::DamagedData))
+        self.pods.first().filter(|pod| self.pods.len() == 1 && pod.cannot_open_data())
     }
 
     /// Returns the pods that have answered.
@@ -350,6 +362,11 @@ impl Observation {
         self.leaders().next().filter(|_| self.leaders().count() == 1)
     }
 
+    /// Fails if the leadership has moved away from a pod.
+    pub(crate) fn check_leader_is(&self, pod: &str) -> Result<()> {
+        self.leader().filter(|(leader, _)| leader.name == pod).map(drop).ok_or_else(Error::cluster_changed)
+    }
+
     /// Returns the leader and the members that follow it.
     pub(crate) fn in_contact(&self) -> impl Iterator<Item = (&SeenPod, &NodeState)> {
         let leader = self.leader().map(|(_, state)| state);
@@ -363,10 +380,27 @@ impl Observation {
         self.in_contact().any(|(other, _)| other.name == pod)
     }
 
+    /// Whether a member follows the leader, but lacks so much of its log that it can't confirm a write.
+    pub(crate) fn is_behind(&self, pod: &SeenPod) -> bool {
+        let Some(((_, leader), state)) = self.leader().zip(pod.state.as_ref()) else { return false };
+        let lacks_log = !state.has_data() || state.last_entry.1 + MAX_LAG < leader.snapshot_index;
+        self.is_in_contact(&pod.name) && (lacks_log || pod.failed_snapshots > 0)
+    }
+
+    /// Whether a member counts for the quorum now, so that another one can fail.
+    pub(crate) fn can_stand_in(&self, pod: &str) -> bool {
+        self.is_in_contact(pod) && self.pod(pod).is_some_and(|pod| !self.is_behind(pod))
+    }
+
+    /// Returns a member that has refused the leader's snapshot, and so can't catch up.
+    pub(crate) fn stuck_member(&self) -> Option<&SeenPod> {
+        self.pods.iter().find(|pod| pod.failed_snapshots > 0)
+    }
+
     /// Returns how many more voters may fail before writes stop. `None` without a leader.
     pub(crate) fn margin(&self) -> Option<usize> {
         let (_, leader) = self.leader()?;
-        Some(leader.voters().filter(|voter| self.is_in_contact(&voter.id)).count().saturating_sub(leader.majority()))
+        Some(leader.voters().filter(|voter| self.can_stand_in(&voter.id)).count().saturating_sub(leader.majority()))
     }
 
     /// Returns how many of the leader's committed entries a pod with data hasn't applied.
@@ -377,7 +411,7 @@ impl Observation {
 
     /// Fails for the first of some pods that should be a Ready member and isn't, with the reason.
     pub(crate) fn check_joined(&self, is_needed: impl Fn(&SeenPod) -> bool) -> Result<()> {
-        let is_absent = |pod: &&SeenPod| pod.is_wanted && (pod.unready.is_some() || !self.is_in_contact(&pod.name));
+        let is_absent = |pod: &&SeenPod| pod.is_wanted && (pod.unready.is_some() || !self.can_stand_in(&pod.name));
         let first = self.pods.iter().filter(is_absent).find(|pod| is_needed(pod));
         first.map_or(Ok(()), |pod| Err(Error::failed(format!("{} hasn't joined: {}", pod.name, pod.trouble()))))
     }
@@ -393,6 +427,20 @@ impl SeenPod {
         self.claim.as_ref().is_some_and(|claim| claim.is_deleted)
     }
 
+    /// Whether it works as far as Kubernetes knows, but rqchart can't ask it.
+    pub(crate) fn is_ready_without_login(&self) -> bool {
+        self.lacks_login && self.unready.is_none()
+    }
+
+    pub(crate) fn is_crash_looping(&self) -> bool {
+        self.phase == Phase::Failing && self.restarts > 0 || self.cannot_open_data()
+    }
+
+    /// Whether rqlited exits at its start, because its data is damaged.
+    pub(crate) fn cannot_open_data(&self) -> bool {
+        self.fault == Some(Fault::DamagedData)
+    }
+
     pub(crate) fn has_data(&self) -> bool {
         self.state.as_ref().is_some_and(NodeState::has_data)
     }
@@ -400,6 +448,10 @@ impl SeenPod {
     /// Returns the best explanation of why it isn't a working member.
     pub(crate) fn trouble(&self) -> &str {
         match &self.state {
+            Some(_) if self.failed_snapshots > 0 => "it can't store the snapshot that the leader sends",
+            Some(state) if !state.has_data() && state.leader.is_some() => {
+                "it has no data yet, and waits for the leader's"
+            }
             Some(state) if !state.has_data() => "it has no data, and waits for a leader",
             Some(state) if state.leader.is_none() => "it knows no leader",
             None if self.leader_while_busy.is_some() => "it is busy, as during a long write",

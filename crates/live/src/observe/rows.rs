@@ -1,42 +1,14 @@
-//! Compares the content of all nodes.
+//! Compares the content of the nodes, and sorts them into groups.
 
 mod groups;
 mod pairs;
 
 use serde::Serialize;
 
-use crate::connect::release::Release;
-use crate::error::{Error, Result};
-use crate::observe::gather::LiveObservation;
-use crate::observe::observation::Observation;
-use groups::Groups;
-use pairs::Pairs;
+use crate::observe::content::Content;
 
-/// The result of comparing the nodes. Two nodes were only compared with backups of the same log index.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct Comparison {
-    /// The largest group of pods with equal content.
-    pub equal: Vec<String>,
-    /// The pods whose content is another one.
-    pub different: Vec<Difference>,
-    /// The pods that are neither.
-    pub not_compared: Vec<NotCompared>,
-}
-
-/// A pod whose content differs from that of the largest group.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
-pub struct Difference {
-    /// The pod.
-    pub pod: String,
-    /// The tables that differ. `sqlite_schema` stands for the definitions of tables, indexes, views and triggers.
-    pub tables: Vec<TableDifference>,
-    /// The command that repairs it. `None` if no majority of the voters agrees, so that a person must decide who is right.
-    /// Also `None` if each table has a [cause](TableDifference::cause), which would make a rebuilt pod differ again.
-    pub repair: Option<String>,
-}
+pub(crate) use groups::Groups;
+pub(crate) use pairs::Pairs;
 
 /// A table whose rows differ. Their numbers can be equal.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -47,70 +19,52 @@ pub struct TableDifference {
     pub name: String,
     /// The pod's rows. `None` if it lacks the table.
     pub rows: Option<u64>,
-    /// The rows of the largest group.
+    /// The rows of the pods that it is compared with.
     pub expected_rows: Option<u64>,
     /// The defaults or triggers that give each node other values, if they explain the difference.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<String>,
 }
 
-/// A pod that couldn't be compared.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
-pub struct NotCompared {
-    /// The pod.
-    pub pod: String,
-    /// Why.
-    pub reason: String,
+/// How the content of a pod differs from that of another at the same log index.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Gap {
+    /// The tables that differ, unless damage hides how.
+    pub(crate) tables: Vec<TableDifference>,
+    /// Whether defaults or triggers explain all of it.
+    pub(crate) is_explained: bool,
+    /// Whether the pod [has more rows](Content::has_more_than) than the other.
+    pub(crate) has_more: bool,
+    /// The reverse. Both can be true, for two tables.
+    pub(crate) has_fewer: bool,
 }
 
-impl Comparison {
-    pub(crate) fn differs(&self, pod: &str) -> bool {
-        self.different.iter().any(|difference| difference.pod == pod)
-    }
-
-    pub(crate) fn impossible(seen: &Observation, reason: &Error) -> Self {
-        let pods = seen.pods.iter().map(|pod| NotCompared { pod: pod.name.clone(), reason: reason.to_string() });
-        Self { not_compared: pods.collect(), ..Self::default() }
-    }
-}
-
-impl Release {
-    /// Compares the tables and rows of all nodes, also while clients write.
-    ///
-    /// Each node takes a snapshot, and its pod hashes the database. If hashes differ, or without the RBAC permission `pods/exec`,
-    /// the nodes send backups. Two backups at a time are in the folder for temporary files.
-    ///
-    /// # Errors
-    /// If there is no leader, or no user may take backups.
-    pub async fn compare_rows(&self) -> Result<Comparison> {
-        self.compare(&self.observe().await?).await
-    }
-
-    pub(crate) async fn compare(&self, current: &LiveObservation) -> Result<Comparison> {
-        let (leader, state) = current.leader()?;
-        leader.access.login("backup")?;
-        let folder = tempfile::tempdir().map_err(|error| Error::cannot("create a temporary folder", error))?;
-        let mut pairs = Pairs::new(leader, folder.path());
-        let (mut groups, mut not_compared) = (Groups::new(&leader.pod), Vec::new());
-        for pod in current.seen.pods.iter().filter(|pod| pod.is_wanted && pod.name != leader.pod) {
-            let added = if current.seen.is_in_contact(&pod.name) {
-                self.options.step(&format!("Comparing the rows of {}", pod.name));
-                let differences = pairs.compare_with_each(current, &pod.name, groups.samples()).await;
-                differences.map(|differences| groups.add(&pod.name, differences)).map_err(|error| error.to_string())
-            } else {
-                Err(pod.trouble().to_owned())
-            };
-            not_compared.extend(added.err().map(|reason| NotCompared { pod: pod.name.clone(), reason }));
-        }
-        let (mut equal, others) = groups.finish(|pod| state.member(pod).is_some_and(|member| member.votes));
-        equal.sort();
-        let is_decided = state.voters().filter(|voter| equal.contains(&voter.id)).count() >= state.majority();
-        let difference = |(pod, tables): (String, Vec<TableDifference>)| {
-            let helps = is_decided && tables.iter().any(|table| table.cause.is_none());
-            let repair = helps.then(|| current.seen.commands.rqchart("recover", &format!("--rebuild {pod}")));
-            Difference { pod, tables, repair }
+impl Gap {
+    /// Returns `None` if the contents are equal.
+    fn between(own: &Content, other: &Content) -> Option<Self> {
+        let rows = |content: &Content, name: &str| content.table(name).map(|table| table.rows);
+        let table = |name: String| TableDifference {
+            rows: rows(own, &name),
+            expected_rows: rows(other, &name),
+            cause: own.cause_of_difference(other, &name),
+            name,
         };
-        Ok(Comparison { different: others.into_iter().map(difference).collect(), equal, not_compared })
+        let mut tables: Vec<_> = own.differences(other).into_iter().map(table).collect();
+        if tables.is_empty() {
+            return None;
+        }
+        let is_explained = tables.iter().all(|table| table.cause.is_some());
+        tables.retain(|TableDifference { name, rows, expected_rows, .. }| {
+            (own.is_counted(name) || rows > expected_rows) && (other.is_counted(name) || expected_rows > rows)
+        });
+        Some(Self { tables, is_explained, has_more: own.has_more_than(other), has_fewer: other.has_more_than(own) })
+    }
+
+    /// Returns the same difference as the other pod sees it.
+    fn mirrored(&self) -> Self {
+        let mirror =
+            |it: &TableDifference| TableDifference { rows: it.expected_rows, expected_rows: it.rows, ..it.clone() };
+        let tables = self.tables.iter().map(mirror).collect();
+        Self { tables, is_explained: self.is_explained, has_more: self.has_fewer, has_fewer: self.has_more }
     }
 }

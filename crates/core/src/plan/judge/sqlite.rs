@@ -5,14 +5,16 @@ use crate::plan::model::change::ObjectChange;
 use crate::plan::model::consequence::ConsequenceKind;
 use crate::plan::model::state::{Set, Strategy};
 
-/// A query that returns a row for each corruption in a backup. Scripts and `rqchart-live` both use it.
+/// A query that returns a row for each corruption in the backup of a cluster without extensions.
+pub(in crate::plan) const FIND_ALL_DAMAGE: &str = "SELECT * FROM pragma_integrity_check WHERE integrity_check <> 'ok'";
+/// The same for a cluster that may have extensions. The query runs without them.
 ///
-/// Findings about pages begin with `***`, and always count. Others compare rows with indexes and constraints. They don't count if
-/// the schema uses a function or collation that an extension such as ICU replaces, because the check runs without extensions.
-pub const FIND_DAMAGE: &str = "SELECT integrity_check c FROM pragma_integrity_check WHERE c LIKE '***%' OR c <> 'ok' AND NOT EXISTS \
-    (SELECT replace(sql,' (','(') s FROM sqlite_master WHERE s LIKE '%lower(%' OR s LIKE '%upper(%' OR s LIKE '%collate%' OR \
-    lower(s) GLOB '*[^a-z_]like[^a-z_]*')";
-/// Parts of the errors with which SQLite refuses [`FIND_DAMAGE`] because it lacks an extension. They don't mean corruption.
+/// Findings about pages begin with `***`, and always count. Others end with the name of an index or a table. They don't count if that
+/// table uses a function or collation that an extension such as ICU replaces.
+pub(in crate::plan) const FIND_DAMAGE: &str = "SELECT integrity_check c FROM pragma_integrity_check WHERE c LIKE '***%' OR c <> 'ok' AND NOT EXISTS \
+    (SELECT replace(t.sql,' (','(') s FROM sqlite_master i JOIN sqlite_master t USING(tbl_name) WHERE c LIKE '% '||i.name AND \
+    (s LIKE '%lower(%' OR s LIKE '%upper(%' OR s LIKE '%collate%' OR lower(s) GLOB '*[^a-z_]like[^a-z_]*'))";
+/// Parts of the errors with which SQLite refuses an integrity check because it lacks an extension. They don't mean corruption.
 pub const MISSING_EXTENSION: [&str; 6] = [
     "no such function",
     "unknown function",

@@ -29,6 +29,9 @@ pub struct Context {
     /// The names of the old StatefulSets that belong to the release's application.
     #[doc(hidden)] // for rqchart
     pub application_sets: BTreeSet<String>,
+    /// The names of the old StatefulSets whose rqlited is known to load no extensions of SQLite.
+    #[doc(hidden)] // for rqchart
+    pub sets_without_extensions: BTreeSet<String>,
     /// Whether the plan is the second part of a change, with only the objects that wait for the database and the hooks.
     #[doc(hidden)] // for rqchart
     pub is_application: bool,

@@ -32,6 +32,7 @@ impl Set {
             has_scripts: self.is_rqlite(),
             tls: self.clients.tls,
             authenticates: self.authenticates,
+            has_no_extensions: false,
         }
     }
 

@@ -67,6 +67,9 @@ pub struct Endpoint {
     pub tls: bool,
     /// Whether clients must log in.
     pub authenticates: bool,
+    /// Whether it is known to load no extensions of SQLite. Only the script of a backup needs that.
+    #[serde(skip)]
+    pub(crate) has_no_extensions: bool,
 }
 
 /// The manifests of one state.

@@ -16,6 +16,8 @@ pub(super) fn add_steps(draft: &mut Draft<'_>) {
         draft.confirm(Phase::Check, "Stop all clients that write: rows that they write after the backup aren't copied");
     }
     let mut cluster = source.endpoint();
+    cluster.has_no_extensions =
+        !draft.context.is_direct && draft.context.sets_without_extensions.contains(&source.name);
     let mut pods = (0..source.voting()).map(|ordinal| source.pod(ordinal));
     if let Some(pod) = pods.find(|pod| draft.broken_pods(source).is_none_or(|broken| !broken.contains(pod))) {
         cluster.pod = pod;

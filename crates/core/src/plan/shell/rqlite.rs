@@ -4,7 +4,7 @@
 
 use super::kubectl::namespace_flag;
 use super::{Shell, quoted};
-use crate::plan::judge::sqlite::{FIND_DAMAGE, MISSING_EXTENSION};
+use crate::plan::judge::sqlite::{FIND_ALL_DAMAGE, FIND_DAMAGE, MISSING_EXTENSION};
 use crate::plan::model::target::{Endpoint, ObjectRef};
 
 /// The variable with the name and password of a user.
@@ -89,8 +89,9 @@ impl Shell<'_> {
         let compare =
             compare(is_good, "the backup has other tables or row counts than the cluster: are clients writing?");
         let count = self.count_rows(cluster);
+        let find_damage = if cluster.has_no_extensions { FIND_ALL_DAMAGE } else { FIND_DAMAGE };
         let is_intact = format!(
-            r#"! sqlite3 {part} "{FIND_CUT} $(wc -c <{part}); {FIND_DAMAGE}" 2>&1 | grep -Ev '{}'"#,
+            r#"! sqlite3 {part} "{FIND_CUT} $(wc -c <{part}); {find_damage}" 2>&1 | grep -Ev '{}'"#,
             MISSING_EXTENSION.join("|")
         );
         vec![

@@ -6,7 +6,7 @@ use kube::api::DeleteParams;
 use super::SETTLING;
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
-use crate::judge::recovery::{self, Move};
+use crate::judge::recovery::{self, Move, Refill};
 use crate::observe::gather::LiveObservation;
 
 impl Release {
@@ -18,13 +18,17 @@ impl Release {
         self.options.retry_for(SETTLING, plan).await
     }
 
-    pub(super) async fn relocate(&self, plan: &Move) -> Result<()> {
+    pub(super) async fn relocate(&self, plan: &Move, refill: Option<&Refill>) -> Result<()> {
         let name = &plan.pod;
-        self.hand_over(name).await?;
+        let leader = match refill {
+            Some(refill) => Some(self.prepare_refill(name, refill).await?),
+            None => self.hand_over(name).await.map(|()| None)?,
+        };
         let (current, now) = self.plan_move(name).await?;
         if now != *plan {
             return Err(Error::cluster_changed());
         }
+        leader.map(|leader| current.seen.check_leader_is(leader)).transpose()?;
         self.add_blockers(&current, &plan.blockers).await?;
         self.options.step(&format!("Deleting {name}{}", if plan.keeps_disk { "" } else { " and its disk" }));
         if let Some(claim) = current.seen.pod(name).and_then(|pod| pod.claim.as_ref()).filter(|_| !plan.keeps_disk) {
@@ -41,24 +45,5 @@ impl Release {
         }
         self.options.step(&format!("{name} runs on {node}"));
         Ok(())
-    }
-
-    async fn hand_over(&self, pod: &str) -> Result<()> {
-        let current = self.observe().await?;
-        let (leader, state) = current.leader()?;
-        if leader.pod != pod || state.voters().count() < 2 {
-            return Ok(());
-        }
-        self.options.step(&format!("Handing over the leadership of {pod}"));
-        // The pods' own users lack the permission for this.
-        if let Err(error) = leader.step_down().await {
-            self.options.step(&format!("  rqlited does that when it stops, because: {error}"));
-        }
-        // The others hear of the new leader a moment later.
-        let check = || async {
-            let is_over = self.observe().await?.seen.in_contact().count() >= current.seen.in_contact().count();
-            if is_over { Ok(()) } else { Err(Error::failed("the pods are electing a leader")) }
-        };
-        self.options.retry_for(SETTLING, check).await
     }
 }

@@ -60,7 +60,7 @@ impl Release {
         let downloaded = self.volume_of_running(pod).download_folder("trial", part.path()).await;
         _ = self.api.run(container, SCRIPT, &["forget-trial"], SHORT).await;
         downloaded?;
-        Content::read(part.path(), &format!("the committed rows of {pod}")).await?;
+        Content::read(part.path(), &format!("the committed rows of {pod}"), self.has_extensions()).await?;
         keep(part, file)?;
         let arguments = format!("--from {} --start-over", quoted(&file.to_string_lossy()));
         Err(ends_in_transaction(pod, &self.commands().rqchart("restore", &arguments)))

@@ -6,11 +6,11 @@ use super::Restore;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Encoding, Node, NodeState};
 use crate::error::{Error, Result};
+use crate::judge::comparison::{Difference, NotCompared};
 use crate::observe::backup_file::temporary;
 use crate::observe::content::Content;
 use crate::observe::gather::LiveObservation;
 use crate::observe::page_hash::PageHash;
-use crate::observe::rows::NotCompared;
 
 impl Release {
     /// `last_write` is the highest write index that the load explains, if that is known.
@@ -67,12 +67,14 @@ impl Release {
     /// The leader has loaded the backup, so pods that agree with it have it, too.
     async fn compare_with_each_other(&self) -> Result<()> {
         self.options.step("Clients have written since the load, so the pods are compared with each other");
-        let rows = self.options.retry(|| async { self.compare(&self.observe().await?).await }).await?;
+        let rows = self.options.retry(|| async { self.compare_rows().await }).await?;
         for NotCompared { pod, reason } in &rows.not_compared {
             self.options.step(&format!("warning: {pod} wasn't compared: {reason}"));
         }
         // With a default such as `random()`, each write makes the pods differ.
-        let unexplained = rows.different.into_iter().filter(|it| it.tables.iter().any(|table| table.cause.is_none()));
+        let is_explained =
+            |it: &Difference| !it.tables.is_empty() && it.tables.iter().all(|table| table.cause.is_some());
+        let unexplained = rows.different.into_iter().filter(|it| !is_explained(it));
         self.check_none_differs("from the others", &unexplained.map(|it| it.pod).collect::<Vec<_>>())
     }
 
@@ -92,7 +94,8 @@ impl Release {
         if PageHash::read_file(file.path()).await? == restore.pages {
             return Ok(Vec::new());
         }
-        Ok(Content::read(file.path(), &format!("the backup of {}", node.pod)).await?.differences(&restore.content))
+        let content = Content::read(file.path(), &format!("the backup of {}", node.pod), node.has_extensions).await?;
+        Ok(content.differences(&restore.content))
     }
 }
 

@@ -7,29 +7,23 @@ use serde_json::json;
 use super::Restore;
 use crate::connect::gate::Reason;
 use crate::connect::release::Release;
-use crate::error::{Error, ErrorKind, Result};
+use crate::error::{Error, Result};
 use crate::judge::room;
 use crate::observe::content::Content;
 use crate::observe::observation::REPLICAS_BEFORE_RESTORE;
 
 impl Release {
-    /// Returns what was saved. There is no file if the volume has no usable database.
+    /// Returns what was saved. There is no file if the volume has no database.
     pub(super) async fn start_empty(&self, restore: &Restore, save_as: &Path) -> Result<Content> {
         let mut current = self.observe_before_restore().await?;
         if current.seen.only_pod_if_damaged().is_none() {
             return Err(Error::cluster_changed());
         }
-        let (pod, part) = (&current.pods[0], crate::act::backup::new_part(save_as)?);
+        let pod = &current.pods[0];
         let volume = self.open_volume(pod).await?;
         current.seen.pods[0].disk = self.disk(volume.container(), self.options.timeout).await?;
         room::check_restore(&current.seen, restore.content.bytes, true)?;
-        let saved = match crate::act::backup::save_volume(&volume, part, save_as).await {
-            Err(error) if error.kind() == ErrorKind::Refused => {
-                self.options.step(&format!("  nothing was saved: {error}"));
-                Content::default()
-            }
-            saved => saved?.content,
-        };
+        let saved = self.save_volume_unchecked(&volume, save_as).await?.unwrap_or_default();
         // Without this, `status` would call the empty database healthy after an interruption.
         let unfinished = json!({ "metadata": { "annotations": { REPLICAS_BEFORE_RESTORE: "1" } } });
         self.patch_set(&self.voters().name, &unfinished).await?;

@@ -57,7 +57,12 @@ impl Release {
             }
             self.scale_back().await?;
             self.options.step("Waiting for all pods");
-            self.check_nodes(&self.wait_for_all_pods().await?, restore, limit).await
+            if let Some(pod) = &restore.broken_pod {
+                return Err(Error::failed(format!("{pod} can't open its data, so it needs a new disk")));
+            }
+            let mut current = self.wait_for_all_pods().await?;
+            self.note_second_difference(&mut current.seen, None).await?;
+            self.check_nodes(&current, restore, limit).await
         };
         let advice = format!("The backup is loaded. This shows what is left to do: {}", self.commands().status());
         Box::pin(work).await.map_err(|error| error.and(&advice))

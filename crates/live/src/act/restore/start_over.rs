@@ -1,4 +1,4 @@
-//! Starts a new cluster in place of one that can't get past an entry of its Raft log, so that a backup can be loaded.
+//! Starts a new cluster in place of one that can't get past an entry of its Raft log, or whose disks are beyond repair.
 
 use std::path::Path;
 use std::time::Duration;
@@ -9,6 +9,7 @@ use kube::api::DeleteParams;
 use rqchart::internal::views::ObjectExt as _;
 use serde_json::json;
 
+use super::Restore;
 use crate::connect::gate::Reason;
 use crate::connect::kubernetes::manifest;
 use crate::connect::release::Release;
@@ -22,14 +23,17 @@ use crate::observe::observation::{Observation, REPLICAS_BEFORE_RESTORE};
 const ELECTION: Duration = Duration::from_secs(15);
 
 impl Release {
-    /// Returns `None` if a leader answers. Fails if a new cluster couldn't start, or nobody could load the backup into it.
+    /// Returns `None` if a leader answers, and the disks can stay. Fails if a new cluster couldn't start, or nobody could load the
+    /// backup into it.
     pub(super) async fn observe_if_stuck(&self) -> Result<Option<LiveObservation>> {
-        if self.options.retry_for(ELECTION, || async { self.observe().await?.leader().map(drop) }).await.is_ok() {
-            return Ok(None);
-        }
-        let current = self.observe_at(Depth::Causes).await?.reached()?;
+        _ = self.options.retry_for(ELECTION, || async { self.observe().await?.leader().map(drop) }).await;
+        let mut current = self.observe_at(Depth::Causes).await?.reached()?;
         if current.seen.leader().is_some() {
-            return Ok(None);
+            let examination = Box::pin(self.examine(current)).await?;
+            if !examination.diagnosis().needs_new_disks() {
+                return Ok(None);
+            }
+            current = examination.current;
         }
         check_disks_can_go(&current.seen)?;
         let pod = manifest(current.sets[0].as_set().template().json().clone());
@@ -42,13 +46,15 @@ impl Release {
     }
 
     /// Saves the newest data, deletes all disks, and waits for the new cluster. Returns what was saved.
-    pub(super) async fn start_over(&self, save_as: &Path) -> Result<Content> {
+    pub(super) async fn start_over(&self, restore: &Restore, save_as: &Path) -> Result<Content> {
         let seen = self.observe_if_stuck().await?.ok_or_else(Error::cluster_changed)?.seen;
-        let saved = match self.back_up_newest(save_as).await {
-            Ok(copy) => {
-                copy.gaps.iter().for_each(|gap| self.options.step(&format!("  {gap}")));
-                copy.content
-            }
+        let newest = async {
+            let copy = self.back_up_newest_pod(save_as).await?;
+            copy.gaps.iter().for_each(|gap| self.options.step(&format!("  {gap}")));
+            Ok(copy.content)
+        };
+        let saved = match self.save_replaced(restore, save_as, newest).await {
+            Ok(content) => content,
             // An interrupted run has saved it, and has begun to delete the disks.
             Err(_) if seen.states().all(|(pod, _)| !pod.has_data()) && self.gate().awaits_data().await? => {
                 Content::default()

@@ -133,6 +133,10 @@ impl<'a> Connection<'a> {
     pub(super) async fn send(&mut self, method: Method, path: &str, permission: &str, body: Body) -> Result<Incoming> {
         let Node { pod, access, .. } = self.node;
         let mut request = Request::builder().method(method).uri(path).header(header::HOST, "localhost");
+        if path.starts_with("/leader") {
+            // Without this header, rqlited ignores the body that names the next leader.
+            request = request.header(header::CONTENT_TYPE, "application/json");
+        }
         if let Some(login) = access.login(permission)? {
             let encoded = STANDARD.encode(format!("{}:{}", login.name, login.password));
             request = request.header(header::AUTHORIZATION, format!("Basic {encoded}"));

@@ -2,7 +2,7 @@
 
 use rqchart_core::internal::Operation;
 
-use super::{Problem, ProblemKind, kube_nodes};
+use super::{Problem, ProblemKind, copies, kube_nodes};
 use crate::connect::rqlite::NodeState;
 use crate::judge::room;
 use crate::observe::observation::{Fault, Observation, SeenPod};
@@ -12,18 +12,7 @@ pub(super) fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     let (name, commands) = (&pod.name, &seen.commands);
     match pod.fault.as_ref()? {
         Fault::FullDisk => Some(lack_of_room(seen, pod, format!("{name} has stopped because its disk is full"))),
-        Fault::DamagedData => {
-            let next = if seen.only_pod_if_damaged().is_some() {
-                let file = format!("{name}-rescued.sqlite");
-                let save = commands.rqchart("backup", &format!("--without-leader -o {file}"));
-                format!("{save} && {}", commands.rqchart("restore", &format!("--from {file}")))
-            } else {
-                seen.leader().map(|_| commands.rqchart("recover", &format!("--rebuild {name}")))?
-            };
-            let message =
-                format!("rqlited can't open the Raft log or the snapshots of {name}, and exits at every start");
-            Some(Problem::error(ProblemKind::DataDamaged, message, next))
-        }
+        Fault::DamagedData => copies::cannot_open(seen, pod),
         Fault::InitSql(reason) => {
             let next = format!("correct it, and run {}", commands.rqchart("apply", "-f VALUES"));
             Some(Problem::error(ProblemKind::InitSqlFailed, format!("the SQL of initSql fails: {reason}"), next))

@@ -1,6 +1,6 @@
 //! The problems of single pods, and their causes.
 
-use super::{Problem, ProblemKind, crashes, disks, kube_nodes, memory, start};
+use super::{Problem, ProblemKind, copies, crashes, disks, kube_nodes, memory, start};
 use crate::judge::placement;
 use crate::observe::observation::{Fault, Observation, Phase, SeenPod};
 
@@ -36,16 +36,17 @@ fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
         .or_else(|| memory::find(seen).filter(|problem| is_killed && problem.is_error))
         .or_else(|| crashes::cause(seen, pod))
         .or_else(|| start::cause(seen, pod))
+        .or_else(|| copies::cannot_catch_up(seen, pod))
 }
 
 pub(super) fn absence(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     // Without a leader, a pod that answers has no problem of its own.
     let is_fine = if seen.leader().is_some() {
-        pod.unready.is_none() && seen.is_in_contact(&pod.name)
+        pod.unready.is_none() && seen.can_stand_in(&pod.name)
     } else {
         pod.state.is_some()
     };
-    (!is_fine && pod.is_wanted && pod.leader_while_busy.is_none())
+    (!is_fine && pod.is_wanted && pod.leader_while_busy.is_none() && !pod.is_ready_without_login())
         .then(|| symptom(seen, pod).caused_by(cause(seen, pod).as_ref()))
 }
 
@@ -81,6 +82,13 @@ fn symptom(seen: &Observation, pod: &SeenPod) -> Problem {
         (Phase::Pending, ..) => (PodPending, format!("hasn't started: {trouble}"), wait),
         (Phase::Failing, ..) if pod.restarts == 0 => (PodFailing, format!("doesn't run: {trouble}"), log),
         (Phase::Failing, ..) => (PodFailing, format!("is crash-looping: {trouble}"), log),
+        (Phase::Running, ..) if seen.is_behind(pod) => {
+            let recover = seen.commands.rqchart("recover", "");
+            let next = format!(
+                "wait for the transfer. If the leader's log shows that it fails, let another voter lead: {recover}"
+            );
+            (PodNotReady, "hasn't got the leader's rows yet".to_owned(), next)
+        }
         (Phase::Running | Phase::Stopping, ..) => (PodNotReady, format!("isn't ready: {trouble}"), log),
     };
     let next = if pod.is_unschedulable {

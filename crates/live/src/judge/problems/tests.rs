@@ -2,6 +2,7 @@ use ProblemKind::*;
 
 use super::*;
 use crate::connect::rqlite::NodeState;
+use crate::judge::diagnosis::examples::cluster;
 use crate::observe::observation::examples::{healthy, spread};
 use crate::observe::observation::{Disk, Fault};
 
@@ -71,6 +72,9 @@ fn the_margin_counts_voters_that_follow_the_leader() {
     assert_eq!(healthy(5, 0).with_state(&[4], |state| state.leader = None).margin(), Some(1));
     assert_eq!(healthy(3, 1).with_down(&[3], Phase::Failing, "").margin(), Some(1));
     assert_eq!(healthy(3, 0).without_leader().margin(), None);
+    // It follows the leader, but has no rows.
+    assert_eq!(healthy(3, 0).with_state(&[2], |state| state.members.clear()).margin(), Some(0));
+    assert_eq!(healthy(3, 0).with(&[2], |pod| pod.failed_snapshots = 1).margin(), Some(0));
 }
 
 #[test]
@@ -165,9 +169,12 @@ fn a_disk_needs_room_for_a_snapshot() {
         (sized([150, 70, 90_000, 400]), "DiskNearlyFull: rqchart recover --move a-0"),
         (ended(sized([10, 300, 352, 400]), 1, Fault::FullDisk), ENLARGE),
         (ended(spread(), 1, Fault::DamagedData), "DataDamaged: rqchart recover --rebuild a-1"),
+        (cluster("IXX", None).0, "DataDamaged: rqchart backup --without-leader -o rescued.sqlite"),
+        (cluster("IIB", None).0, "CannotCatchUp: rqchart recover"),
+        (spread().with(&[1], |pod| pod.fault = Some(Fault::DamagedSnapshot)), "DataDamaged: rqchart status --rows"),
         (
             ended(healthy(1, 0), 0, Fault::DamagedData),
-            "DataDamaged: rqchart backup --without-leader -o a-0-rescued.sqlite && rqchart restore --from a-0-rescued.sqlite",
+            "DataDamaged: rqchart backup --without-leader -o rescued.sqlite && rqchart restore --from rescued.sqlite",
         ),
     ] {
         assert_eq!(advice(&seen), expected);
@@ -254,4 +261,17 @@ fn a_failed_start_names_its_setting_or_quotes_the_log() {
         assert!(format!("{} {}", problems[0].message, problems[0].next).contains(expected), "{problems:#?}");
         assert_eq!((problems[1].id, &problems[1].next), (QuorumLost, &problems[0].next));
     }
+}
+
+#[test]
+fn pods_that_refuse_the_login_are_no_outage() {
+    let refuse = |pod: &mut SeenPod| (pod.state, pod.lacks_login) = (None, true);
+    for pods in [&[0, 1][..], &[2], &[0, 1, 2]] {
+        let seen = healthy(3, 0).with(pods, refuse);
+        assert!(kinds(&seen).iter().all(|kind| *kind == KnownBugs), "{pods:?}");
+        let problem = logins::find(&seen, &[]).unwrap();
+        assert!(problem.is_error && problem.message.contains("Don't restart a pod without its Secret"), "{problem:?}");
+    }
+    let unready = healthy(3, 0).with_down(&[2], Phase::Running, "not Ready").with(&[2], refuse);
+    assert_eq!((kinds(&unready)[0], logins::find(&unready, &[])), (PodNotReady, None));
 }

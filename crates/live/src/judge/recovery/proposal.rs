@@ -15,6 +15,8 @@ pub struct Recovery {
     /// What else is good to know, in sentences and commands.
     pub notes: Vec<String>,
     pub(crate) action: Action,
+    /// The pods whose stored snapshots were found damaged. They are checked again after the repair.
+    pub(crate) suspects: Vec<String>,
 }
 
 /// What the disk of a pod has.
@@ -39,13 +41,25 @@ pub(crate) enum Action {
         leader: String,
     },
     /// Replace the disk of a pod.
-    Rebuild(String),
+    Rebuild(String, Refill),
+    /// Let this voter lead, because a member can't get its rows from the leader.
+    Lead(String),
     /// Wait for the end of a repair that was interrupted.
     Finish,
     /// Create these pods, which wait for their turn.
     Start(Vec<String>),
     GiveUp(Loss),
-    Move(Move),
+    /// With a refill if the disk is replaced.
+    Move(Move, Option<Refill>),
+}
+
+/// Where a new disk gets its rows.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Refill {
+    /// The voter that must lead. Its database and its stored snapshot were checked.
+    pub(crate) source: String,
+    /// The other voters that could win an election instead. `None` if the copy of one of them isn't known to be right.
+    pub(crate) rivals: Option<Vec<String>>,
 }
 
 /// Kubernetes nodes that won't return, and what is given up with them.
@@ -94,5 +108,12 @@ pub(super) fn proposal(seen: &Observation, summary: String, risks: Vec<String>, 
             database_bytes: data.map_or(0, |state| state.database_bytes),
         }
     };
-    Recovery { disks: seen.pods.iter().map(disk).collect(), summary, risks, notes: Vec::new(), action }
+    Recovery {
+        disks: seen.pods.iter().map(disk).collect(),
+        summary,
+        risks,
+        notes: Vec::new(),
+        action,
+        suspects: Vec::new(),
+    }
 }

@@ -1,13 +1,12 @@
 //! Decides whether a pod can leave its node, whether its disk goes along, and where it must not land.
 
-use super::{
-    Action, Blocker, Move, Recovery, check_node_works, check_others_agree, check_rebuild, check_spare, proposal,
-    wanted_pod,
-};
+use super::rebuild::{refill, with_source};
+use super::{Action, Blocker, Move, Recovery, proposal};
 use crate::error::{Error, Result};
+use crate::judge::diagnosis::Diagnosis;
 use crate::judge::placement::{self, best_move, crowding};
-use crate::observe::observation::Observation;
-use crate::observe::rows::Comparison;
+use crate::judge::spare::{check_node_works, check_rebuild, check_spare, wanted_pod};
+use crate::observe::observation::{Observation, SeenPod};
 
 /// The observation must know the nodes and the volumes.
 pub(crate) fn plan_move(seen: &Observation, name: &str) -> Result<Move> {
@@ -52,31 +51,32 @@ pub(crate) fn plan_move(seen: &Observation, name: &str) -> Result<Move> {
     Ok(Move { pod: name.to_owned(), from, keeps_disk: with_own_disk.is_some(), blockers: blockers.collect() })
 }
 
-/// `rows` must be there if the disk is replaced.
-pub(crate) fn propose_move(seen: &Observation, plan: Move, rows: Option<&Comparison>) -> Result<Recovery> {
+/// `diagnosis` must be there if the disk is replaced.
+pub(crate) fn propose_move(seen: &Observation, plan: Move, diagnosis: Option<&Diagnosis<'_>>) -> Result<Recovery> {
     let name = &plan.pod;
     let from = plan.from.as_ref().map(|it| format!(" from {it}")).unwrap_or_default();
     let mut summary = format!("{name} moves{from} to another node.");
-    if seen.leader().is_some_and(|(leader, state)| leader.name == *name && state.voters().count() > 1) {
-        summary.push_str(" It hands the leadership over first.");
-    }
-    if let Some(rows) = rows {
-        check_others_agree(seen, name, rows)?;
-        if rows.differs(name) {
-            let command = seen.commands.rqchart("recover", &format!("--rebuild {name}"));
-            return Err(Error::refused(format!(
-                "{name} has other rows than the majority. This saves them first: {command}"
-            )));
-        }
-        summary.push_str(" Its disk can't go there, so that is DELETED, and it gets all rows from the leader.");
-    } else {
-        summary.push_str(" It keeps its disk.");
-    }
     let risk = if placement::voters(seen).1 == 0 {
         "Writes stop until it runs again."
     } else {
         "Until it has caught up, one voter less may fail."
     };
-    let risks = seen.pod(name).filter(|pod| pod.may_vote).map(|_| risk.to_owned());
-    Ok(proposal(seen, summary, Vec::from_iter(risks), Action::Move(plan)))
+    let risks = Vec::from_iter(seen.pod(name).filter(|pod| pod.may_vote).map(|_| risk.to_owned()));
+    let Some(diagnosis) = diagnosis else {
+        if seen.leader().is_some_and(|(leader, state)| leader.name == *name && state.voters().count() > 1) {
+            summary.push_str(" It hands the leadership over first.");
+        }
+        summary.push_str(" It keeps its disk.");
+        return Ok(proposal(seen, summary, risks, Action::Move(plan, None)));
+    };
+    let refill = refill(diagnosis, name)?;
+    if diagnosis.differs(name) && seen.pod(name).is_some_and(SeenPod::has_data) {
+        let command = seen.commands.rqchart("recover", &format!("--rebuild {name}"));
+        return Err(Error::refused(format!(
+            "{name} is damaged, or has other rows than the majority. This saves them first: {command}"
+        )));
+    }
+    let source = refill.source.clone();
+    summary.push_str(&format!(" Its disk can't go there, so that is DELETED, and it gets all rows from {source}."));
+    Ok(with_source(diagnosis, &source, proposal(seen, summary, risks, Action::Move(plan, Some(refill)))))
 }

@@ -1,4 +1,8 @@
 use super::*;
+use crate::judge::diagnosis::diagnose;
+use crate::judge::diagnosis::examples::cluster;
+use crate::judge::spare::check_rebuild;
+use crate::observe::copies::Copies;
 use crate::observe::observation::examples::{healthy, spread};
 use crate::observe::observation::{Phase, Reach};
 
@@ -67,26 +71,47 @@ fn an_interrupted_repair_is_finished() {
 }
 
 #[test]
-fn a_rebuild_needs_a_majority_that_agrees_without_the_pod() {
-    let decide = |seen: &Observation, equal: &[&str]| {
-        let rows = Comparison { equal: equal.iter().map(|pod| (*pod).to_owned()).collect(), ..Comparison::default() };
-        let decided = check_rebuild(seen, "a-1").and_then(|()| rebuild(seen, "a-1", &rows));
-        decided.map_or_else(|error| error.to_string(), |recovery| format!("{:?}", recovery.action))
+fn a_rebuild_needs_a_quorum_and_the_right_rows_without_the_pod() {
+    let decide = |(seen, copies): &(Observation, Copies)| match rebuild(&diagnose(seen, copies), "a-1") {
+        Ok(Recovery { action: Action::Rebuild(_, Refill { source, rivals }), suspects, .. }) => {
+            format!("from {source}, or {rivals:?}; {suspects:?}")
+        }
+        other => other.unwrap_err().to_string(),
     };
-    let by_hand = healthy(3, 0).with(&[1], |pod| pod.claim.as_mut().unwrap().is_provisioned = false);
-    for (seen, equal, expected) in [
-        (healthy(3, 0), &["a-0", "a-2"][..], "Rebuild"),
-        (healthy(3, 0).with_down(&[1], Phase::Failing, ""), &["a-0", "a-2"], "Rebuild"),
-        (healthy(3, 0), &["a-0", "a-1", "a-2"], "a-1 works and has the same rows"),
-        (healthy(3, 0), &["a-0", "a-1"], "the other voters aren't known"),
-        (healthy(3, 1), &["a-0", "r-0"], "the other voters aren't known"),
-        (healthy(2, 0), &["a-0"], "without a-1, 1 voters would be left"),
-        (healthy(3, 0).with_down(&[2], Phase::Failing, ""), &["a-0"], "without a-1"),
-        (healthy(3, 0).without_leader(), &[], "this repair needs one leader"),
-        (by_hand, &["a-0", "a-2"], "the volume of data-a-1 was made by hand"),
+    for (pattern, expected) in [
+        ("IOI", r#"from a-0, or Some(["a-2"]); []"#),
+        ("IXI", "from a-0"),
+        ("I-I", "from a-0"),
+        ("IMI", "from a-0"),
+        ("DDI", "from a-2, or None; []"),
+        ("SOI", r#"from a-2, or None; ["a-0"]"#),
+        ("SOS", "no other voter has an intact snapshot"),
+        ("III", "a-1 works and has the same rows"),
+        ("IIO", "the other voters aren't known"),
+        ("DID", "the other voters aren't known"),
+        ("DME", "the other voters aren't known"),
+        ("IOE+I", "the other voters aren't known"),
+        ("IO", "without a-1, 1 voters would be left"),
+        ("IO-", "without a-1"),
+        ("IOB", "without a-1"),
+        ("IX-", "this repair needs one leader"),
     ] {
-        assert!(decide(&seen, equal).starts_with(expected), "{expected}: {}", decide(&seen, equal));
+        let found = decide(&cluster(pattern, Some("a-1")));
+        assert!(found.starts_with(expected), "{pattern}: {found}");
     }
+    let (seen, copies) = cluster("IOI", None);
+    let by_hand = seen.with(&[1], |pod| pod.claim.as_mut().unwrap().is_provisioned = false);
+    assert!(decide(&(by_hand, copies)).starts_with("the volume of data-a-1 was made by hand"));
+}
+
+#[test]
+fn a_repair_waits_for_its_own_pod_but_not_for_another_damaged_one() {
+    let (mut seen, _) = cluster("IIIXI", None);
+    for (repaired, is_done) in [("a-3", false), ("a-4", true)] {
+        seen.sets[0].recovering = Some(repaired.to_owned());
+        assert_eq!(check_done(&seen, &Action::Finish).is_ok(), is_done, "{repaired}");
+    }
+    assert!(check_done(&cluster("IIB", None).0, &Action::Finish).is_err());
 }
 
 #[test]

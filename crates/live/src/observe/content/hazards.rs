@@ -5,7 +5,7 @@ use std::path::Path;
 
 use rqchart_core::sql::{self, Hazard, Volatile};
 
-use super::{Content, Table, open, quoted, sum};
+use super::{Content, Examined, Table, open, quoted, sum};
 use crate::error::Result;
 use crate::observe::schema;
 
@@ -42,23 +42,26 @@ impl Hazards {
     }
 }
 
-impl Content {
-    /// Returns sentences about the parts of its schema that need an extension, and about the defaults and triggers that will give
-    /// each node another time or random value.
-    pub fn warnings(&self) -> Vec<String> {
-        self.needs.warnings().chain(schema::warnings(&self.hazards.all)).collect()
-    }
-
-    /// Like [`read`](Self::read), with the sums that [`cause_of_difference`](Self::cause_of_difference) needs.
+impl Examined {
+    /// Like [`read`](Self::read), with the sums that [`Content::cause_of_difference`] needs.
     pub(crate) async fn read_to_compare(path: &Path, name: &str) -> Result<Self> {
-        let (mut content, path) = (Self::read(path, name).await?, path.to_owned());
+        let (mut examined, path) = (Self::read(path, name).await?, path.to_owned());
         let add_sums = move || {
-            let tables: BTreeSet<_> = content.hazards.all.iter().map(|it| it.table.to_ascii_lowercase()).collect();
-            let sum = |table: String| content.hazards.sum_other_columns(&path, &table).ok().map(|sum| (table, sum));
-            content.hazards.other_columns = tables.into_iter().filter_map(sum).collect();
-            content
+            let hazards = &mut examined.content.hazards;
+            let tables: BTreeSet<_> = hazards.all.iter().map(|it| it.table.to_ascii_lowercase()).collect();
+            let sum = |table: String| hazards.sum_other_columns(&path, &table).ok().map(|sum| (table, sum));
+            hazards.other_columns = tables.into_iter().filter_map(sum).collect();
+            examined
         };
         Ok(tokio::task::spawn_blocking(add_sums).await.expect("it has no errors"))
+    }
+}
+
+impl Content {
+    /// Returns sentences about the parts of its schema that need an extension, about a finding that an extension may explain, and
+    /// about the defaults and triggers that will give each node another time or random value.
+    pub fn warnings(&self) -> Vec<String> {
+        self.needs.warnings().chain(self.doubt()).chain(schema::warnings(&self.hazards.all)).collect()
     }
 
     /// Names the defaults and triggers that explain why a table differs. The time explains only its own columns.
@@ -80,7 +83,7 @@ mod tests {
         let file = tempfile::NamedTempFile::new().unwrap();
         let sql = format!("CREATE TABLE T (a, since DEFAULT CURRENT_TIMESTAMP); INSERT INTO t VALUES {rows}");
         rusqlite::Connection::open(file.path()).unwrap().execute_batch(&sql).unwrap();
-        Content::read_to_compare(file.path(), "it").await.unwrap()
+        Examined::read_to_compare(file.path(), "it").await.unwrap().content
     }
 
     #[tokio::test]

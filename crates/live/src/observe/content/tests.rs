@@ -12,12 +12,18 @@ fn database(sql: &str) -> Vec<u8> {
     fs::read(path).unwrap()
 }
 
-fn content(bytes: &[u8]) -> Result<Content, String> {
+fn examined(bytes: &[u8]) -> Examined {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("a?b#c %41.sqlite");
     fs::write(&path, bytes).unwrap();
-    let content = read(&path);
+    let examined = examine(&path).unwrap();
     assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1, "it has left a file");
+    examined
+}
+
+/// Reads a file for a release without extensions.
+fn content(bytes: &[u8]) -> Result<Content, String> {
+    let content = examined(bytes).judge(false, None).unless_damaged();
     content.map_err(|bad| if let BadFile::Damaged(reason) = bad { reason } else { panic!("{bad:?}") })
 }
 
@@ -48,8 +54,35 @@ fn bad_files_are_refused_with_their_cause() {
 
 #[test]
 fn a_failure_of_the_local_disk_is_no_damage() {
-    assert!(matches!(BadFile::from_sqlite("disk I/O error"), BadFile::Unreadable(_)));
-    assert!(matches!(read("no/such/file".as_ref()), Err(BadFile::Unreadable(_))));
+    let error = rusqlite::Error::SqliteFailure(rusqlite::ffi::Error::new(10), Some("disk I/O error".to_owned()));
+    assert!(matches!(finding_of(&error), Err(BadFile::Unreadable(_))));
+    assert!(matches!(examine("no/such/file".as_ref()), Err(BadFile::Unreadable(_))));
+}
+
+#[test]
+fn the_rows_of_a_damaged_file_are_counted_as_far_as_possible() {
+    let sql = format!("{ROWS} CREATE TABLE u AS SELECT 1");
+    let without_page = |page: usize| {
+        let mut bytes = database(&sql);
+        bytes[page * 4096..][..4096].fill(0);
+        examined(&bytes).content
+    };
+    let (partial, without_root, without_schema) = (without_page(12), without_page(1), without_page(0));
+    assert!((1..500).contains(&partial.tables["t"].rows) && !partial.is_counted("t") && partial.is_counted("u"));
+    assert!(!without_schema.is_counted("u"));
+    for (change, expected) in [
+        ("", [false; 3]),
+        ("DELETE FROM t WHERE a > 10", [true, false, false]),
+        ("DELETE FROM u", [true, true, false]),
+        ("DELETE FROM t; DELETE FROM u", [true; 3]),
+    ] {
+        let intact = content(&database(&format!("{sql}; {change}"))).unwrap();
+        assert_eq!(
+            [&partial, &without_root, &without_schema].map(|it| it.has_more_than(&intact)),
+            expected,
+            "{change}"
+        );
+    }
 }
 
 #[test]
@@ -93,21 +126,50 @@ fn a_database_that_needs_an_extension_is_read() {
 
 /// Each database is written with one function or collation, and then claims to have used another.
 #[test]
-fn only_an_extension_excuses_rows_that_do_not_fit_their_index() {
-    for (schema, used, claimed, is_intact) in [
-        ("CREATE TABLE t (a); CREATE INDEX i ON t (hex(a))", "hex", "lower", true),
-        ("CREATE TABLE t (a COLLATE nocase PRIMARY KEY) WITHOUT ROWID", "nocase", "french", true),
-        ("CREATE TABLE t (a); CREATE INDEX followers_likes ON t (hex(a))", "hex", "trim", false),
+fn only_a_loaded_extension_excuses_rows_that_do_not_fit_their_index() {
+    let state = |examined: &Examined, has_extensions, in_pod| match examined.finding.judge(has_extensions, in_pod) {
+        Integrity::Intact => "intact",
+        Integrity::Damaged(_) => "damaged",
+        Integrity::Unknown(_) => "unknown",
+    };
+    let others = "CREATE TABLE u (a COLLATE NOCASE UNIQUE); CREATE INDEX j ON u (upper(a))";
+    // Without extensions, with extensions, and if the pod finds nothing.
+    for (schema, used, claimed, expected) in [
+        ("CREATE TABLE t (a); CREATE INDEX i ON t (hex(a))", "hex", "lower", ["damaged", "unknown", "intact"]),
+        ("CREATE TABLE t (a, b AS (hex(a)) UNIQUE)", "hex", "lower", ["damaged", "unknown", "intact"]),
+        ("CREATE TABLE t (a COLLATE rtrim UNIQUE)", "rtrim", "nocase", ["damaged", "unknown", "intact"]),
+        (
+            "CREATE TABLE t (a COLLATE nocase PRIMARY KEY) WITHOUT ROWID",
+            "nocase",
+            "french",
+            ["intact", "unknown", "intact"],
+        ),
+        ("CREATE TABLE t (a); CREATE INDEX followers_likes ON t (hex(a))", "hex", "trim", ["damaged"; 3]),
+        ("CREATE TABLE t (a, b COLLATE NOCASE UNIQUE); CREATE INDEX i ON t (hex(a))", "hex", "trim", ["damaged"; 3]),
     ] {
         let mut bytes = database(&format!(
-            "{schema}; INSERT INTO t VALUES ('Émile'), ('a'), ('B');
+            "{others}; {schema}; INSERT INTO t (a) VALUES ('Émile'), ('a'), ('B');
             PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, '{used}', '{claimed}')"
         ));
-        assert_eq!(content(&bytes).map(|content| content.rows()).ok(), is_intact.then_some(3), "{claimed}");
+        let file = examined(&bytes);
+        let found = [state(&file, false, None), state(&file, true, None), state(&file, true, Some(&Integrity::Intact))];
+        assert_eq!(found, expected, "{schema}");
         let last_page = bytes.len() - 4096;
         bytes[last_page..].fill(0xff);
-        assert!(content(&bytes).unwrap_err().contains("is damaged"), "{claimed}");
+        assert_eq!(state(&examined(&bytes), true, None), "damaged", "{schema}");
     }
+}
+
+#[test]
+fn many_findings_that_an_extension_explains_hide_no_other() {
+    let sql = format!(
+        "{ROWS} CREATE INDEX j ON t (hex(a)); CREATE INDEX k ON t (nullif(a, 500)); PRAGMA writable_schema = ON;
+        UPDATE sqlite_schema SET sql = replace(replace(sql, 'hex', 'lower'), '500', '501')"
+    );
+    assert_eq!(
+        examined(&database(&sql)).finding,
+        Finding::Damage("is damaged: row 500 missing from index k".to_owned())
+    );
 }
 
 /// Returns a database that was written with parts of SQLite, and claims to have used those of an application.

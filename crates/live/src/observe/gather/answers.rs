@@ -11,7 +11,7 @@ use tokio::time::timeout;
 
 use super::PATIENCE;
 use crate::connect::release::Release;
-use crate::connect::rqlite::{Access, Node, NodeState};
+use crate::connect::rqlite::{Access, Node, NodeState, loads_extensions};
 use crate::error::{Error, ErrorKind, Result};
 use crate::observe::observation::{Observation, Phase, SeenPod};
 
@@ -27,6 +27,8 @@ pub(super) struct Answer {
     pub(super) leader_while_busy: Option<(Node, String)>,
     /// The node, if the request for its state was forbidden.
     pub(super) forbidding: Option<Node>,
+    /// See [`SeenPod::lacks_login`].
+    pub(super) lacks_login: bool,
 }
 
 impl Release {
@@ -72,8 +74,9 @@ impl Release {
                 container,
                 is_relayed: false,
                 cpu_limit_millis,
+                has_extensions: loads_extensions(object.as_pod()),
             },
-            Err(error) => return Answer::failure(error),
+            Err(error) => return Answer { lacks_login: true, ..Answer::failure(error) },
         };
         let relayed = Node { is_relayed: true, ..node.clone() };
         let answer = Box::pin(ask_node(node, for_server)).await;
@@ -112,7 +115,13 @@ impl Release {
 
 impl Answer {
     fn failure(error: Error) -> Self {
-        Self { result: Err(error), is_unreachable: false, leader_while_busy: None, forbidding: None }
+        Self {
+            result: Err(error),
+            is_unreachable: false,
+            leader_while_busy: None,
+            forbidding: None,
+            lacks_login: false,
+        }
     }
 }
 
@@ -129,7 +138,8 @@ async fn ask_node(node: Node, for_server: Duration) -> Answer {
         leader_while_busy = leader.map(|leader| (node.clone(), leader));
     }
     let forbidding = result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Forbidden).then(|| node.clone());
-    Answer { result: result.map(|state| (node, state)), is_unreachable: false, leader_while_busy, forbidding }
+    let (result, lacks_login) = (result.map(|state| (node, state)), forbidding.is_some());
+    Answer { result, is_unreachable: false, leader_while_busy, forbidding, lacks_login }
 }
 
 fn is_forwarding_error(error: &Error) -> bool {

@@ -7,9 +7,9 @@ use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
 use super::PATIENCE;
 use crate::connect::release::Release;
 use crate::error::Result;
-use crate::observe::exits;
 use crate::observe::init_sql::InitLog;
 use crate::observe::observation::{Fault, Observation, Phase, SeenPod};
+use crate::observe::{exits, integrity};
 
 const FULL: [&str; 3] = ["the volume is full", "no space left on device", "database or disk is full"];
 const DAMAGED: [&str; 5] = [
@@ -19,6 +19,10 @@ const DAMAGED: [&str; 5] = [
     "failed to open store: snapshot integrity check failed",
     "failed to load any existing snapshots",
 ];
+/// SQLite's error follows these words.
+const NO_DATABASE: &str = "failed to create on-disk database";
+/// rqlited exits with these words when it first uses a damaged snapshot. That can be at its start, or much later.
+const DAMAGED_SNAPSHOT: &str = "fatal snapshot integrity error";
 /// With these, the same messages come from a setting, and the data may be intact.
 const MISCONFIGURED: [&str; 2] = ["permission denied", "read-only file system"];
 
@@ -33,7 +37,7 @@ const WAITS_FOR_ROOM: &str = "the volume is full: waiting";
 
 #[derive(Default)]
 pub(super) struct Diagnosis {
-    pub(super) fault: Option<Fault>,
+    fault: Option<Fault>,
     /// Why the container before the running one has ended.
     earlier: Option<Fault>,
     /// Whether its container has exited, and [left no data](exits::has_ended_empty).
@@ -41,11 +45,22 @@ pub(super) struct Diagnosis {
 }
 
 impl Diagnosis {
+    /// Returns why a pod doesn't work, or has stopped lately. `is_full` says whether its disk is.
+    pub(super) fn fault_of(self, pod: &SeenPod, is_full: bool) -> Option<Fault> {
+        let remembered = self.remembered(pod);
+        match self.fault.or(is_full.then_some(Fault::FullDisk)).or(remembered)? {
+            Fault::DamagedSnapshot if !pod.has_data() && pod.leader_while_busy.is_none() => Some(Fault::DamagedData),
+            fault => Some(fault),
+        }
+    }
+
     /// Returns why the last container has ended, unless the answer of the running one shows that the cause is gone.
-    pub(super) fn remembered(&self, pod: &SeenPod) -> Option<Fault> {
+    fn remembered(&self, pod: &SeenPod) -> Option<Fault> {
         self.earlier.clone().filter(|fault| match fault {
             // The next statement of its kind does it again.
             Fault::StackOverflow | Fault::Deadlock { .. } => true,
+            // So does the next use of the snapshot.
+            Fault::DamagedSnapshot => true,
             // A busy pod may be applying the write that has filled its disk.
             Fault::FullDisk => !pod.has_data(),
             _ => !pod.has_data() && pod.leader_while_busy.is_none(),
@@ -236,8 +251,13 @@ fn fault_in_log(log: &str) -> Option<Fault> {
     let has = |texts: &[&str]| texts.iter().any(|text| log.contains(text));
     if has(&FULL) {
         Some(Fault::FullDisk)
+    } else if has(&MISCONFIGURED) {
+        None
+    } else if has(&[DAMAGED_SNAPSHOT]) {
+        Some(Fault::DamagedSnapshot)
     } else {
-        (has(&DAMAGED) && !has(&MISCONFIGURED)).then_some(Fault::DamagedData)
+        let has_bad_database = log.lines().any(|line| line.contains(NO_DATABASE) && integrity::is_damage(line));
+        (has(&DAMAGED) || has_bad_database).then_some(Fault::DamagedData)
     }
 }
 
@@ -268,6 +288,7 @@ mod tests {
             (Fault::FullDisk, [false, true, true]),
             (Fault::DamagedData, [false, true, false]),
             (Fault::StackOverflow, [true; 3]),
+            (Fault::DamagedSnapshot, [true; 3]),
         ] {
             let diagnosis = Diagnosis { earlier: Some(fault), ..Diagnosis::default() };
             assert_eq!([0, 1, 2].map(|at| diagnosis.remembered(&seen.pods[at]).is_some()), expected);
@@ -295,6 +316,12 @@ mod tests {
             ("failed to open store: new log store: permission denied", None),
             ("failed to open store: new log store: no space left on device", Some(Fault::FullDisk)),
             ("start.sh: the volume is full: ending rqlited", Some(Fault::FullDisk)),
+            ("fatal snapshot integrity error, exiting process: CRC32 mismatch", Some(Fault::DamagedSnapshot)),
+            (
+                "failed to open store: failed to create on-disk database: file is not a database",
+                Some(Fault::DamagedData),
+            ),
+            ("failed to open store: failed to create on-disk database: unable to open database file", None),
             ("flag provided but not defined", None),
         ] {
             assert_eq!(fault_in_log(log), expected, "{log}");

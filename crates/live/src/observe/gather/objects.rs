@@ -10,7 +10,9 @@ use rqchart_core::plan::{Set, SetRole};
 use serde_json::Value;
 
 use crate::connect::kubernetes::ordinal;
-use crate::observe::observation::{Claim, Observation, Phase, RECOVERING, SeenPod, SeenSet, replicas_before_restore};
+use crate::observe::observation::{
+    Claim, DIFFERS_AGAIN, Observation, Phase, RECOVERING, SeenPod, SeenSet, replicas_before_restore,
+};
 use crate::observe::scheduler::{ZONE, has_lost_its_kubelet, has_reason};
 
 /// The most pods of one StatefulSet that are looked for.
@@ -34,6 +36,7 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
         is_paused: set.is_paused(),
         replicas_before_restore: replicas_before_restore(set),
         recovering: set.annotation(RECOVERING).map(str::to_owned),
+        differs_again: set.annotation(DIFFERS_AGAIN).map(str::to_owned),
     });
     let ordinal = |pod: &str| ordinal(&set.name, pod);
     let ordinals: BTreeSet<_> =

@@ -1,90 +1,53 @@
 //! Sorts pods into groups with equal content.
 
-use super::TableDifference;
+use super::Gap;
 
 /// Pods with equal content.
+#[derive(Debug, Clone)]
 struct Group {
     pods: Vec<String>,
     /// How they differ from each earlier group.
-    differences: Vec<Vec<TableDifference>>,
+    gaps: Vec<Gap>,
 }
 
-pub(super) struct Groups(Vec<Group>);
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Groups(Vec<Group>);
 
 impl Groups {
-    pub(super) fn new(first: &str) -> Self {
-        Self(vec![Group { pods: vec![first.to_owned()], differences: Vec::new() }])
-    }
-
     /// Returns one pod of each group.
-    pub(super) fn samples(&self) -> Vec<String> {
+    pub(crate) fn samples(&self) -> Vec<String> {
         self.0.iter().map(|group| group.pods[0].clone()).collect()
     }
 
-    /// `differences` says how the pod differs from each sample, up to the first that is equal.
-    pub(super) fn add(&mut self, pod: &str, differences: Vec<Vec<TableDifference>>) {
-        match differences.iter().position(Vec::is_empty) {
-            Some(group) => self.0[group].pods.push(pod.to_owned()),
-            None => self.0.push(Group { pods: vec![pod.to_owned()], differences }),
+    /// `gaps` says how the pod differs from each sample before the first that is equal.
+    pub(crate) fn add(&mut self, pod: &str, gaps: Vec<Gap>) {
+        match self.0.get_mut(gaps.len()) {
+            Some(group) => group.pods.push(pod.to_owned()),
+            None => self.0.push(Group { pods: vec![pod.to_owned()], gaps }),
         }
     }
 
-    /// Returns the group with the most voters, and how each other pod differs from it.
-    pub(super) fn finish(self, votes: impl Fn(&str) -> bool) -> (Vec<String>, Vec<(String, Vec<TableDifference>)>) {
-        let size = |group: &Group| (group.pods.iter().filter(|pod| votes(pod)).count(), group.pods.len());
-        let (best, largest) =
-            self.0.iter().enumerate().rev().max_by_key(|(_, group)| size(group)).expect("there is a first");
-        let mirrored = |table: &TableDifference| TableDifference {
-            rows: table.expected_rows,
-            expected_rows: table.rows,
-            ..table.clone()
-        };
-        let mut others = Vec::new();
-        for (index, group) in self.0.iter().enumerate().filter(|(index, _)| *index != best) {
-            let tables = if index > best {
-                group.differences[best].clone()
-            } else {
-                largest.differences[index].iter().map(mirrored).collect()
-            };
-            others.extend(group.pods.iter().map(|pod| (pod.clone(), tables.clone())));
-        }
-        (largest.pods.clone(), others)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Each pod has its ordinal as its name, and a number of rows. The first three vote.
-    fn sort(rows: &[u64]) -> String {
-        let rows_of = |pod: &str| Some(rows[pod.parse::<usize>().unwrap()]);
-        let mut groups = Groups::new("0");
-        for pod in (1..rows.len()).map(|pod| pod.to_string()) {
-            let compare = |other: &String| {
-                let table = TableDifference {
-                    name: "t".to_owned(),
-                    rows: rows_of(&pod),
-                    expected_rows: rows_of(other),
-                    cause: None,
-                };
-                Vec::from_iter(Some(table).filter(|table| table.rows != table.expected_rows))
-            };
-            groups.add(&pod, groups.samples().iter().map(compare).collect());
-        }
-        let (equal, others) = groups.finish(|pod| pod < "3");
-        let other = |(pod, tables): &(String, Vec<TableDifference>)| {
-            format!("; {pod} has {}, not {}", tables[0].rows.unwrap(), tables[0].expected_rows.unwrap())
-        };
-        equal.join(" ") + &others.iter().map(other).collect::<String>()
+    fn position(&self, pod: &str) -> Option<usize> {
+        self.0.iter().position(|group| group.pods.iter().any(|member| member == pod))
     }
 
-    #[test]
-    fn most_voters_are_right_also_against_the_leader_and_the_readers() {
-        assert_eq!(sort(&[5, 5, 5]), "0 1 2");
-        assert_eq!(sort(&[5, 4, 5]), "0 2; 1 has 4, not 5");
-        assert_eq!(sort(&[4, 5, 5]), "1 2; 0 has 4, not 5");
-        assert_eq!(sort(&[4, 5, 5, 4, 4]), "1 2; 0 has 4, not 5; 3 has 4, not 5; 4 has 4, not 5");
-        assert_eq!(sort(&[3, 4, 5]), "0; 1 has 4, not 3; 2 has 5, not 3");
+    /// Whether a pod was compared.
+    pub(crate) fn contains(&self, pod: &str) -> bool {
+        self.position(pod).is_some()
+    }
+
+    pub(crate) fn are_equal(&self, pod: &str, other: &str) -> bool {
+        self.contains(pod) && self.position(pod) == self.position(other)
+    }
+
+    /// Whether two pods are equal, apart from values that each node computes for itself.
+    pub(crate) fn agree(&self, pod: &str, other: &str) -> bool {
+        self.are_equal(pod, other) || self.gap(pod, other).is_some_and(|gap| gap.is_explained)
+    }
+
+    /// Returns `None` if the pods are equal, or weren't compared.
+    pub(crate) fn gap(&self, pod: &str, other: &str) -> Option<Gap> {
+        let (own, other) = (self.position(pod)?, self.position(other)?);
+        self.0[own].gaps.get(other).cloned().or_else(|| self.0[other].gaps.get(own).map(Gap::mirrored))
     }
 }

@@ -4,15 +4,15 @@
 //! So both nodes are asked at about the same time, again and again, and only a pair with one index is hashed or downloaded.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 
-use super::TableDifference;
+use super::Gap;
 use crate::connect::rqlite::{Connection, Download, Encoding, Node, NodeState};
 use crate::error::{Error, Result};
-use crate::observe::content::Content;
+use crate::observe::backup_file::temporary;
+use crate::observe::content::{Content, Examined, Finding};
 use crate::observe::gather::LiveObservation;
 use crate::observe::page_hash::PageHash;
 
@@ -21,53 +21,65 @@ const LIMIT: Duration = Duration::from_mins(1);
 /// How much later the node that was behind is asked the next time, in milliseconds.
 const STEP: i64 = 7;
 
-pub(super) struct Pairs<'a> {
-    leader: &'a Node,
-    folder: &'a Path,
-    /// The last backup of each pod, with its index. Without writes, the leader's is needed only once.
+pub(crate) struct Pairs<'a> {
+    current: &'a LiveObservation,
+    /// The last backup of each pod, with its index. Without writes, the first pod's is needed only once.
     known: BTreeMap<String, (u64, Content)>,
     /// The same for hashes.
     hashes: BTreeMap<String, (u64, PageHash)>,
+    /// The result of checking each backup.
+    findings: BTreeMap<String, Finding>,
+    /// For some pods, an earlier one with the same pages.
+    twins: BTreeMap<String, String>,
     may_exec: bool,
     encoding: Encoding,
 }
 
 impl<'a> Pairs<'a> {
-    pub(super) fn new(leader: &'a Node, folder: &'a Path) -> Self {
+    pub(crate) fn new(current: &'a LiveObservation) -> Self {
         Self {
-            leader,
-            folder,
+            current,
             known: BTreeMap::new(),
             hashes: BTreeMap::new(),
+            findings: BTreeMap::new(),
+            twins: BTreeMap::new(),
             may_exec: true,
-            encoding: leader.link().first_encoding(),
+            encoding: current.leader().map_or(Encoding::Plain, |(leader, _)| leader.link().first_encoding()),
         }
     }
 
-    /// Returns how a pod differs from each of some others, up to the first that is equal.
-    pub(super) async fn compare_with_each(
-        &mut self,
-        current: &LiveObservation,
-        pod: &str,
-        others: Vec<String>,
-    ) -> Result<Vec<Vec<TableDifference>>> {
-        let mut differences = Vec::new();
+    /// Returns how a pod differs from each of some others, before the first that is equal.
+    pub(crate) async fn compare_with_each(&mut self, pod: &str, others: Vec<String>) -> Result<Vec<Gap>> {
+        let mut gaps = Vec::new();
         for other in others {
-            differences.push(self.compare(current.node(pod)?, current.node(&other)?).await?);
-            if differences.last().is_some_and(Vec::is_empty) {
-                break;
-            }
+            let Some(gap) = self.compare(self.current.node(pod)?, self.current.node(&other)?).await? else { break };
+            gaps.push(gap);
         }
-        Ok(differences)
+        Ok(gaps)
     }
 
-    async fn compare(&mut self, node: &Node, other: &Node) -> Result<Vec<TableDifference>> {
-        if self.may_exec && Box::pin(self.have_same_pages(node, other)).await? {
-            return Ok(Vec::new());
+    /// Returns the result of checking a pod's pages, if a comparison has downloaded them.
+    pub(crate) fn finding(&self, pod: &str) -> Option<&Finding> {
+        self.findings.get(pod).or_else(|| self.findings.get(self.twins.get(pod)?))
+    }
+
+    /// Downloads and checks a pod's pages, unless that was done.
+    pub(crate) async fn check(&mut self, pod: &str) -> Result<()> {
+        if self.finding(pod).is_none() {
+            let node = self.current.node(self.twins.get(pod).map_or(pod, String::as_str))?;
+            let examined = examine(node, node.connect().await?.back_up(false, self.encoding).await?).await?;
+            self.findings.insert(node.pod.clone(), examined.finding);
         }
-        let first = self.compare_once(node, other).await?;
-        if first.is_empty() {
-            return Ok(first);
+        Ok(())
+    }
+
+    async fn compare(&mut self, node: &Node, other: &Node) -> Result<Option<Gap>> {
+        if self.may_exec && Box::pin(self.have_same_pages(node, other)).await? {
+            self.twins.insert(node.pod.clone(), other.pod.clone());
+            return Ok(None);
+        }
+        if self.compare_once(node, other).await?.is_none() {
+            return Ok(None);
         }
         // rqlited may have taken another snapshot between the backup and the question for its index.
         self.known.clear();
@@ -121,20 +133,16 @@ impl<'a> Pairs<'a> {
         self.begin_together(node, other).await
     }
 
-    async fn compare_once(&mut self, node: &Node, other: &Node) -> Result<Vec<TableDifference>> {
+    async fn compare_once(&mut self, node: &Node, other: &Node) -> Result<Option<Gap>> {
         let (index, backups) = Box::pin(self.begin_downloads(node, other)).await?;
         let [own, expected] = backups.map(|backup| backup.download);
         let (own, expected) = tokio::try_join!(self.read(node, index, own), self.read(other, index, expected))?;
-        let rows = |content: &Content, name: &str| content.table(name).map(|table| table.rows);
-        let table = |name: String| TableDifference {
-            rows: rows(&own, &name),
-            expected_rows: rows(&expected, &name),
-            cause: own.cause_of_difference(&expected, &name),
-            name,
-        };
-        let tables = own.differences(&expected).into_iter().map(table).collect();
-        self.known.extend([(node.pod.clone(), (index, own)), (other.pod.clone(), (index, expected))]);
-        Ok(tables)
+        let gap = Gap::between(&own.content, &expected.content);
+        for (node, Examined { content, finding }) in [(node, own), (other, expected)] {
+            self.known.insert(node.pod.clone(), (index, content));
+            self.findings.insert(node.pod.clone(), finding);
+        }
+        Ok(gap)
     }
 
     async fn begin_together<'n>(&self, one: &'n Node, other: &'n Node) -> Result<(u64, [Backup<'n>; 2])> {
@@ -166,20 +174,23 @@ impl<'a> Pairs<'a> {
                 return Err(failure);
             }
             // Without writes, a node that has started from a snapshot can count another index than the others.
-            is_aligned = is_aligned || self.leader.align().await.is_ok();
+            is_aligned = is_aligned || self.current.leader()?.0.align().await.is_ok();
             sleep(Duration::from_millis(100)).await;
         }
     }
 
-    async fn read(&self, node: &Node, index: u64, download: Download<'_>) -> Result<Content> {
-        if let Some((_, content)) = self.known.get(&node.pod).filter(|(known, _)| *known == index) {
-            return Ok(content.clone());
+    async fn read(&self, node: &Node, index: u64, download: Download<'_>) -> Result<Examined> {
+        match self.known.get(&node.pod).filter(|(known, _)| *known == index) {
+            Some((_, content)) => Ok(Examined { content: content.clone(), finding: self.findings[&node.pod].clone() }),
+            None => examine(node, download).await,
         }
-        let file = tempfile::NamedTempFile::new_in(self.folder)
-            .map_err(|error| Error::file("write to", self.folder, error))?;
-        download.save(file.path(), |_| {}).await?;
-        Content::read_to_compare(file.path(), &format!("the backup of {}", node.pod)).await
     }
+}
+
+async fn examine(node: &Node, download: Download<'_>) -> Result<Examined> {
+    let file = temporary()?;
+    download.save(file.path(), |_| {}).await?;
+    Examined::read_to_compare(file.path(), &format!("the backup of {}", node.pod)).await
 }
 
 /// A backup that a node has begun to send, and the state of that node.

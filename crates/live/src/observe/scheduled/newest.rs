@@ -1,8 +1,10 @@
 //! Downloads a scheduled backup and checks it. If the newest one of a release is damaged, takes the one before.
 
 use rqchart::Manifest;
+use rqchart::internal::views::PodView;
 
 use super::{Jobs, ScheduledCopy, Store, held};
+use crate::connect::rqlite::loads_extensions;
 use crate::error::{Error, Result};
 use crate::observe::backup_file::{Checked, check, temporary};
 use crate::observe::content::{BadFile, Content};
@@ -25,11 +27,12 @@ enum Defect {
 
 /// `wanted` is the name of a backup or of a release. `None` is the CronJob's own release.
 pub(crate) async fn fetch(jobs: &Jobs<'_>, cron_job: &Manifest, wanted: Option<&str>) -> Result<Fetched> {
+    let has_extensions = loads_extensions(PodView::template_of(cron_job));
     jobs.with_store(cron_job, |store| async move {
         let mut copies = store.list().await?.candidates(wanted)?;
         let mut first_error = None;
         while let Some(copy) = copies.pop() {
-            let (defect, error) = match fetch_one(jobs, &store, &copy).await {
+            let (defect, error) = match fetch_one(jobs, &store, &copy, has_extensions).await {
                 Ok(fetched) => {
                     for ScheduledCopy { name, .. } in copies.iter().filter(|older| older.is_held) {
                         let (loss, newer) = (held::message(name), &copy.name);
@@ -56,7 +59,12 @@ pub(crate) async fn fetch(jobs: &Jobs<'_>, cron_job: &Manifest, wanted: Option<&
     .await
 }
 
-async fn fetch_one(jobs: &Jobs<'_>, store: &Store<'_>, copy: &ScheduledCopy) -> Result<Fetched, (Defect, Error)> {
+async fn fetch_one(
+    jobs: &Jobs<'_>,
+    store: &Store<'_>,
+    copy: &ScheduledCopy,
+    has_extensions: bool,
+) -> Result<Fetched, (Defect, Error)> {
     let name = &copy.name;
     let path = temporary().map_err(|error| (Defect::Other, error))?.into_temp_path();
     if let Err(error) = store.download(name, &path).await {
@@ -64,7 +72,7 @@ async fn fetch_one(jobs: &Jobs<'_>, store: &Store<'_>, copy: &ScheduledCopy) -> 
         let (defect, advice) = download_defect(copy, &error.to_string(), has_begun);
         return Err((defect, advice.into_iter().fold(error, |error, advice| error.and(&format!("{name} {advice}")))));
     }
-    match check(Checked::Temporary(path.into()), name, jobs.options).await {
+    match check(Checked::Temporary(path.into()), name, has_extensions, jobs.options).await {
         Ok((file, content)) => Ok((name.clone(), file, content)),
         Err(bad @ BadFile::Damaged(_)) => Err((Defect::Damaged, bad.into_error(name))),
         Err(bad) => Err((Defect::Other, bad.into_error(name))),

@@ -53,6 +53,10 @@ pub(super) fn split<'a>(changes: Changes<'a>, concerns: Vec<(&'a Manifest, Conce
         if is_rendered && changes.roles[0].get(manifest) == Some(ObjectRole::Workload) {
             release.context.application_sets.insert(set.name.clone());
         }
+        let container = manifest.as_set().rqlite_container();
+        if container.runs_start_script() && container.flag("extensions-path").is_none() {
+            release.context.sets_without_extensions.insert(set.name.clone());
+        }
         sides.owners.add(manifest, &mut release.context);
     }
     for changed in changes.objects {

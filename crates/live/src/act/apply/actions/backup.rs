@@ -110,7 +110,8 @@ impl Run<'_> {
 
     /// Fails if clients have changed a database since the backup, and saves it. Returns `None` if no pod has data.
     async fn check_no_newer_rows(&mut self, set: &str) -> Result<Option<Position>> {
-        let backup = Content::read(self.backup()?, "the backup").await?;
+        // It was checked when it was saved, perhaps with an extension that the release has lost since.
+        let backup = Content::read(self.backup()?, "the backup", true).await?;
         let newest = self.cluster.options.retry(|| async {
             let Some(release) = self.cluster.release_of(set).await? else { return Ok(None) };
             let current = release.observe().await?;

@@ -1,0 +1,61 @@
+//! The problems of the pods' copies of the database. Without `--rows`, only exits and failed transfers show them.
+
+use super::{Problem, ProblemKind};
+use crate::judge::diagnosis::{Diagnosis, Step, diagnose};
+use crate::judge::spare::check_rebuild;
+use crate::observe::copies::Copies;
+use crate::observe::observation::{Fault, Observation, SeenPod};
+
+impl Problem {
+    /// Returns `None` if all is well.
+    pub(crate) fn from_diagnosis(diagnosis: &Diagnosis<'_>) -> Option<Self> {
+        let (message, next) = diagnosis.message().zip(diagnosis.next())?;
+        Some(if diagnosis.has_damage() {
+            Self::error(ProblemKind::DataDamaged, message, next)
+        } else if diagnosis.seen.stuck_member().is_some() {
+            Self::error(ProblemKind::CannotCatchUp, message, next)
+        } else if diagnosis.wrong().is_empty() {
+            Self::warning(ProblemKind::NotChecked, message, next)
+        } else {
+            Self::error(ProblemKind::RowsDiffer, message, next)
+        })
+    }
+}
+
+/// Returns the problem of a pod that can't open its data.
+pub(super) fn cannot_open(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
+    let (name, commands) = (&pod.name, &seen.commands);
+    if seen.leader().is_none() {
+        let copies = Copies::unchecked(seen);
+        let diagnosis = diagnose(seen, &copies);
+        // Otherwise the quorum can return without this pod, and that comes first.
+        return Problem::from_diagnosis(&diagnosis).filter(|_| !matches!(diagnosis.step, Step::Wait(_)));
+    }
+    // `recover` checks the other copies before it deletes a disk.
+    let next = if check_rebuild(seen, name).is_ok() {
+        commands.rqchart("recover", &format!("--rebuild {name}"))
+    } else {
+        commands.rqchart("status", "--rows")
+    };
+    let message = format!("rqlited can't open the data of {name}, and exits at every start");
+    Some(Problem::error(ProblemKind::DataDamaged, message, next))
+}
+
+pub(super) fn damaged_snapshot(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
+    pod.fault.as_ref().filter(|fault| **fault == Fault::DamagedSnapshot)?;
+    let message = format!(
+        "the stored snapshot of {} is damaged. rqlited has exited, and will again when it next uses it",
+        pod.name
+    );
+    Some(Problem::error(ProblemKind::DataDamaged, message, seen.commands.rqchart("status", "--rows")))
+}
+
+pub(super) fn cannot_catch_up(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
+    let (leader, _) = seen.leader().filter(|_| pod.failed_snapshots > 0)?;
+    let message = format!(
+        "{} can't store the snapshot that {} sends, which may be damaged. So it can't catch up, and can't stand in for another \
+         voter. Let another voter lead",
+        pod.name, leader.name
+    );
+    Some(Problem::error(ProblemKind::CannotCatchUp, message, seen.commands.rqchart("recover", "")))
+}
