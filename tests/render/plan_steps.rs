@@ -216,8 +216,8 @@ fn a_script_ignores_a_finding_only_if_an_extension_can_explain_it() {
     let extension = "rqlite: {extensions: [{builtin: icu}]}\n";
     for (values, claimed, is_refused) in [("", "lower", true), (extension, "lower", false), (extension, "trim", true)] {
         let plan = plan(&read(values), &read(&format!("{values}storage: {{ephemeral: true}}")), &Sources::default());
-        let commands = plan.steps.iter().flat_map(|step| &step.commands);
-        let check = commands.filter_map(|command| command.split_once(".part); ")?.1.split_once("\" 2>&1")).next();
+        let mut commands = plan.steps.iter().flat_map(|step| &step.commands);
+        let check = commands.find_map(|command| command.split_once(".part); ")?.1.split_once("\" 2>&1"));
         let file = tempfile::NamedTempFile::new().unwrap();
         let open = || rusqlite::Connection::open(&file).unwrap();
         let sql = format!(

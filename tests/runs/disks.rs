@@ -56,6 +56,10 @@ fn equal_hashes_of_damaged_pods_are_no_reason_to_delete_the_intact_disk() {
             assert!(refusal.contains("--without-leader") && !file.exists(), "{refusal}");
             assert_eq!(Box::pin(release.back_up_newest(&file)).await.unwrap().pod, "rqdb-2");
             assert_eq!(std::fs::read(file).unwrap(), intact);
+
+            set_disks(server, [&other, &intact, &intact]);
+            let outvoted = Box::pin(release.back_up_newest(&folder.path().join("majority.sqlite"))).await.unwrap();
+            assert_eq!(outvoted.pod, "rqdb-1");
         });
     }
 }

@@ -16,7 +16,7 @@ pub(crate) struct BackupArgs {
     /// Save a backup of the leader's database to this new file. The file is created only if the backup is intact
     #[arg(short, long, value_name = "FILE", group = "task")]
     output: Option<PathBuf>,
-    /// If no leader answers, or its database is damaged, save the newest intact data of any pod, snapshot or volume. The command says which rows may be missing
+    /// If no leader answers, or its database is damaged or outvoted, save the newest intact data of any pod, snapshot or volume. The command says which rows may be missing
     #[arg(long, conflicts_with_all = ["job", "list", "let_go"])]
     without_leader: bool,
     /// Run the job of backup.scheduled now, and follow its log

@@ -51,18 +51,16 @@ pub(crate) fn run(args: &RecoverArgs) -> Result<Verdict, Failure> {
         };
         let mut rows = release.recover(&recovery, &release.name_for_saved(Path::new(""), &subject)).await?;
         let status = if rows.not_compared.is_empty() { None } else { Some(release.status().await?) };
-        output::print_prose(&match status.filter(|status| status.pods.iter().any(|pod| !pod.is_ready)) {
-            Some(mut status) => {
-                status.add_comparison(&rows);
-                rows.not_compared.retain(|it| status.pods.iter().any(|pod| pod.name == it.pod && pod.is_ready));
-                let equal = text::comparison(&rows);
-                format!("{equal}This repair is done, but not all pods are back.\n\n{}", status_text::screen(&status))
-            }
-            None => {
-                let (equal, problem) = (text::comparison(&rows), status_text::list(&Vec::from_iter(&rows.problem)));
-                format!("All pods of {} are members again.\n{equal}{problem}", release.name())
-            }
-        })?;
+        let result = if let Some(mut status) = status.filter(|status| status.pods.iter().any(|pod| !pod.is_ready)) {
+            status.add_comparison(&rows);
+            rows.not_compared.retain(|it| status.pods.iter().any(|pod| pod.name == it.pod && pod.is_ready));
+            let equal = text::comparison(&rows);
+            format!("{equal}This repair is done, but not all pods are back.\n\n{}", status_text::screen(&status))
+        } else {
+            let (equal, problem) = (text::comparison(&rows), status_text::list(&Vec::from_iter(&rows.problem)));
+            format!("All pods of {} are members again.\n{equal}{problem}", release.name())
+        };
+        output::print_prose(&result)?;
         let needs_repair = !rows.different.is_empty() || rows.problem.is_some_and(|problem| problem.is_error);
         Ok(if needs_repair { Verdict::Findings } else { Verdict::Fine })
     })

@@ -7,6 +7,7 @@ mod store_test;
 use std::path::Path;
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
 use rqchart::Manifest;
 
 use crate::connect::release::Release;
@@ -55,7 +56,7 @@ impl Release {
     /// ```
     pub async fn back_up(&self, file: &Path) -> Result<Content> {
         match self.back_up_leader(file).await {
-            Err(damage) if damage.is_damage() => Err(Box::pin(self.explain_damage(damage)).await),
+            Err(damage) if damage.is_damage() => Err(self.explain_damage(damage).boxed().await),
             result => result,
         }
     }
@@ -77,13 +78,24 @@ impl Release {
 
     /// Like [`back_up`](Self::back_up), but without a leader it saves the database of the pod with the newest log. During a long
     /// write, it saves the rows from before it. If no pod has any, it saves the database file from the volume of one that is crash-looping.
-    /// If that database is damaged, it saves the best intact one: of another pod, from a stored snapshot, or from another volume.
+    ///
+    /// With a leader, it [checks and compares](Self::compare_rows) the pods first, and saves one with the right rows. If all
+    /// databases are damaged, it saves an intact one from a stored snapshot or from a volume.
     ///
     /// # Errors
     /// If the file exists, several pods lead, no data can be reached, or all of it is damaged.
     pub async fn back_up_newest(&self, file: &Path) -> Result<NewestCopy> {
+        new_part(file)?; // before the long checks
+        let current = self.options.retry_for(RETRIES, || self.observe_with_faults()).await?;
+        // An open transaction prevents the snapshots that a comparison needs.
+        if current.leader().is_ok_and(|(_, state)| !state.open_transaction) {
+            return self.back_up_best(current, file).boxed().await;
+        }
         match self.back_up_newest_pod(file).await {
-            Err(damage) if damage.is_damage() => Box::pin(self.back_up_intact(damage, file)).await,
+            Err(damage) if damage.is_damage() => {
+                self.options.step(&format!("warning: {damage}"));
+                self.back_up_best(self.observe_with_faults().await?, file).boxed().await
+            }
             result => result,
         }
     }
@@ -93,10 +105,7 @@ impl Release {
         let attempt = || async {
             let current = self.observe().await?;
             if current.seen.leaders().count() > 0 {
-                let (leader, state) = current.leader()?;
-                let content = self.save(leader, state, true, file).await?;
-                let gaps = Vec::from_iter(open_transaction(&current.seen, state));
-                return Ok(NewestCopy { pod: leader.pod.clone(), content, gaps });
+                return self.save_leader(&current, current.leader()?, file).await;
             }
             // A busy pod has applied more of the log than one that has restarted, and waits for a leader.
             if let Some(node) = current.busy_node() {
@@ -117,6 +126,17 @@ impl Release {
             self.save_from_volume(&current, pod, file).await
         };
         self.options.retry_while_busy(RETRIES, attempt).await
+    }
+
+    async fn save_leader(
+        &self,
+        current: &LiveObservation,
+        (leader, state): (&Node, &NodeState),
+        file: &Path,
+    ) -> Result<NewestCopy> {
+        let content = self.save(leader, state, true, file).await?;
+        let gaps = Vec::from_iter(open_transaction(&current.seen, state));
+        Ok(NewestCopy { pod: leader.pod.clone(), content, gaps })
     }
 
     async fn save_from_volume(&self, current: &LiveObservation, pod: &Manifest, file: &Path) -> Result<NewestCopy> {
@@ -180,7 +200,7 @@ impl Release {
         let name = format!("the backup of {}", node.pod);
         let examined = Examined::read(file, &name).await?;
         let needs_node = examined.finding.judge(true, None).is_unknown();
-        let in_pod = if needs_node { Some(Integrity::ask(node).await) } else { None };
+        let in_pod = if needs_node { Some(Integrity::ask(node).boxed().await) } else { None };
         let content = examined.judge(node.has_extensions, in_pod.as_ref());
         if let Some(doubt) = content.doubt() {
             self.options.step(&format!("warning: {doubt}"));

@@ -1,5 +1,6 @@
 //! Checks the pods' copies of the database, until their diagnosis is certain.
 
+use futures_util::FutureExt as _;
 use futures_util::future::join_all;
 
 use crate::connect::release::Release;
@@ -47,7 +48,8 @@ impl Release {
     /// Checks each database, and the stored snapshots that look wrong. The caller must [check the sources](Self::check_sources)
     /// before it relies on the step.
     pub(super) async fn examine_databases(&self, current: LiveObservation) -> Result<Examination> {
-        let copies = Box::pin(self.read_copies(&current)).await?;
+        // `boxed` hides the type. A program that checks whether its future is `Send` would exceed the compiler's recursion limit.
+        let copies = self.read_copies(&current).boxed().await?;
         let intact = copies.pods.iter().filter(|copy| copy.database.is_intact());
         let nodes: Vec<_> = intact.filter_map(|copy| current.node(&copy.pod).ok().cloned()).collect();
         let suspects = join_all(nodes.iter().map(is_suspect).collect::<Vec<_>>()).await;
@@ -71,7 +73,7 @@ impl Release {
     pub(super) async fn check_snapshot_of(&self, Examination { current, copies }: &mut Examination, pod: &str) {
         let copy = copies.pods.iter_mut().find(|copy| copy.pod == pod && copy.snapshot == Snapshot::Unchecked);
         if let Some((copy, node)) = copy.zip(current.node(pod).ok()) {
-            copy.snapshot = Box::pin(self.check_snapshot(node, &copy.database)).await;
+            copy.snapshot = self.check_snapshot(node, &copy.database).boxed().await;
         }
     }
 }

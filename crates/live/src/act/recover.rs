@@ -1,4 +1,5 @@
-//! Repairs a cluster that can't repair itself: one without a quorum, a node that is damaged or has other rows, or a pod on the wrong Kubernetes node.
+//! Repairs a cluster that can't repair itself: one without a quorum, a node that is damaged or has other rows, or a pod on the wrong
+//! Kubernetes node.
 
 mod blockers;
 mod leadership;
@@ -12,6 +13,7 @@ mod uploads;
 use std::path::Path;
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use rqchart::internal::views::ObjectExt as _;
 use serde_json::json;
@@ -19,8 +21,10 @@ use serde_json::json;
 use crate::connect::release::Release;
 use crate::error::{Error, ErrorKind, Result};
 use crate::judge::comparison::Comparison;
+use crate::judge::diagnosis::diagnose;
 use crate::judge::recovery::{self, Action, Recovery};
 use crate::judge::{outage, spare};
+use crate::observe::copies::Copies;
 use crate::observe::gather::LiveObservation;
 use crate::observe::observation::{DIFFERS_AGAIN, Observation, RECOVERING};
 
@@ -44,6 +48,7 @@ impl Release {
             let member = recovery::needs_other_leader(&current.seen).filter(|_| survivor.is_none() && !starts_pods);
             match member.map(|pod| pod.name.clone()) {
                 Some(member) => Box::pin(self.propose_other_leader(current, &member)).await,
+                None if survivor.is_none() => Ok(Box::pin(avoid_damaged_survivor(&current, proposal?)).await),
                 None => proposal,
             }
         };
@@ -112,7 +117,8 @@ impl Release {
     /// Makes a repair, waits until the pods are members, and checks and compares their rows. Pods that stay down for another
     /// reason, such as a dead node, are listed as not compared. If more pods need a repair, the result has the next one.
     ///
-    /// A rebuild first saves the pod's data in a new file, if it answers, and also if that data is damaged. Without a leader, the newest database is saved there.
+    /// A rebuild first saves the pod's data in a new file, if it answers, and also if that data is damaged. Without a leader, the
+    /// newest database is saved there.
     ///
     /// If this is interrupted, no data is lost, and a second run finishes the work.
     ///
@@ -142,7 +148,8 @@ impl Release {
         self.lock().hold(work).await
     }
 
-    async fn repair(&self, Recovery { action, suspects, .. }: &Recovery, save_as: &Path) -> Result<Comparison> {
+    async fn repair(&self, recovery: &Recovery, save_as: &Path) -> Result<Comparison> {
+        let action = &recovery.action;
         match action {
             Action::Survive { survivor, leader } => {
                 self.save_before_repair(save_as).await?;
@@ -165,16 +172,21 @@ impl Release {
         let current = self.wait_for(|seen| recovery::check_done(seen, action)).await?;
         current.leader().map_err(|error| error.after("this step is done, but it wasn't enough"))?;
         self.note_repair(None).await?;
+        Box::pin(self.compare_after(recovery, current)).await
+    }
+
+    /// `current` is from before the note of the repair was removed.
+    async fn compare_after(&self, recovery: &Recovery, current: LiveObservation) -> Result<Comparison> {
         // The repair needs no user who may take backups.
         if let Err(error) = current.leader()?.0.access.login("backup") {
             return Ok(Comparison::impossible(&current.seen, &error));
         }
+        let may_have_rebuilt = !matches!(recovery.action, Action::Survive { .. } | Action::GiveUp(_));
+        let rebuilt = current.seen.sets[0].recovering.clone().filter(|_| may_have_rebuilt);
         let mut examination = self.examine_databases(current).await?;
-        for pod in suspects {
+        for pod in &recovery.suspects {
             self.check_snapshot_of(&mut examination, pod).await;
         }
-        let rebuilt = examination.current.seen.sets[0].recovering.clone();
-        let rebuilt = rebuilt.filter(|_| !matches!(action, Action::Survive { .. } | Action::GiveUp(_)));
         let differs_again = rebuilt.filter(|pod| examination.diagnosis().is_outvoted(pod));
         self.note_second_difference(&mut examination.current.seen, differs_again).await?;
         self.check_sources(&mut examination, None).await;
@@ -205,7 +217,7 @@ impl Release {
         match self.save_follower(&current, pod, state, file).await {
             Ok(copy) => copy.gaps.iter().for_each(|gap| self.options.step(&format!("  {gap}"))),
             Err(error) if error.is_damage() => {
-                self.save_unchecked(&pod.name, file).await.map(drop).unwrap_or_else(warn);
+                self.save_all_copies(file, false).boxed().await.map_or_else(warn, drop);
             }
             Err(error) => warn(error),
         }
@@ -227,4 +239,13 @@ impl Release {
         let patch = json!({ "metadata": { "annotations": { RECOVERING: pod } } });
         self.patch_set(&self.voters().name, &patch).await
     }
+}
+
+/// Lets the pods check their databases before one of them gives its rows to all.
+async fn avoid_damaged_survivor(current: &LiveObservation, proposal: Recovery) -> Recovery {
+    if !matches!(proposal.action, Action::Survive { .. }) {
+        return proposal;
+    }
+    let copies = Copies::ask_pods(current).await;
+    recovery::prefer_intact_survivor(&diagnose(&current.seen, &copies), proposal)
 }

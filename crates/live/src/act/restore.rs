@@ -9,9 +9,12 @@ mod start_over;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
+
 use crate::act::backup::new_part;
 use crate::act::clients::Position;
 use crate::connect::release::Release;
+use crate::connect::rqlite::{Node, NodeState};
 use crate::error::{Error, Result, permitted};
 use crate::judge::change::backups::backup_job;
 use crate::judge::change::resume::end_wait;
@@ -33,6 +36,7 @@ use rqchart::internal::parts::Hook;
 /// A checked backup, and what restoring it does. Nothing has changed yet.
 #[derive(Debug)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub struct Restore {
     /// What messages call the backup.
     pub name: String,
@@ -227,9 +231,11 @@ impl Release {
         // Now, so that clients don't wait for it.
         self.options.step("Checking the database of each pod");
         let (content, copies) =
-            tokio::join!(restore.content.clone().for_node(leader), Box::pin(Copies::ask_pods(&current)));
+            tokio::join!(restore.content.clone().for_node(leader), Copies::ask_pods(&current).boxed());
         let damage = diagnose(&current.seen, &copies).evidence();
-        damage.iter().for_each(|sentence| self.options.step(&format!("warning: {sentence}")));
+        for sentence in &damage {
+            self.options.step(&format!("warning: {sentence}"));
+        }
         let (has_damage, replaced_bytes) = (!damage.is_empty(), state.database_bytes);
         Ok(Restore { content, replaced_bytes, scales_in, has_damage, broken_pod, ..restore })
     }
@@ -319,7 +325,7 @@ impl Release {
                 saved => return saved,
             }
         }
-        Box::pin(self.save_all_copies(file, restore.starts_over)).await
+        self.save_all_copies(file, restore.starts_over).boxed().await
     }
 
     /// Saves the database in a file if clients have changed it since a position, at which it had a known content.
@@ -329,14 +335,7 @@ impl Release {
             let (leader, state) = current.leader()?;
             let position = Position::new(leader, state);
             let is_unchanged = since.is_some_and(|since| since.is_unchanged_in(&position));
-            let is_newer = !is_unchanged
-                && match self.save_if_newer((leader, state), known, file).await {
-                    Err(error) if error.is_damage() => {
-                        Box::pin(self.save_all_copies(file, false)).await.map(|_| true)?
-                    }
-                    result => result?,
-                };
-            if is_newer {
+            if !is_unchanged && self.save_if_newer_or_damaged((leader, state), known, file).await? {
                 self.options.step(&format!(
                     "warning: clients have written meanwhile. The load replaces that data, so it is saved in {}",
                     file.display()
@@ -345,6 +344,19 @@ impl Release {
             Ok(position)
         };
         self.options.retry(attempt).await
+    }
+
+    /// A damaged database can't be compared, so it counts as newer.
+    async fn save_if_newer_or_damaged(
+        &self,
+        leader: (&Node, &NodeState),
+        known: &Content,
+        file: &Path,
+    ) -> Result<bool> {
+        match self.save_if_newer(leader, known, file).await {
+            Err(error) if error.is_damage() => self.save_all_copies(file, false).boxed().await.map(|_| true),
+            result => result,
+        }
     }
 }
 

@@ -29,6 +29,9 @@ pub struct Comparison {
     /// How many voters may fail, if only those with the right rows count.
     #[serde(skip)]
     pub(crate) margin: usize,
+    /// Whether another problem must be corrected before the repair.
+    #[serde(skip)]
+    pub(crate) is_blocked: bool,
 }
 
 /// A pod whose content is damaged, or differs from that of the largest group.
@@ -98,7 +101,8 @@ impl Comparison {
     pub(crate) fn new(diagnosis: &Diagnosis<'_>) -> Self {
         let Diagnosis { seen, copies, .. } = diagnosis;
         let (reference, wrong) = (diagnosis.reference().unwrap_or_default(), diagnosis.wrong());
-        let mut comparison = Self { problem: Problem::from_diagnosis(diagnosis), ..Self::default() };
+        let is_blocked = matches!(diagnosis.step, Step::Wait(_));
+        let mut comparison = Self { problem: Problem::from_diagnosis(diagnosis), is_blocked, ..Self::default() };
         for copy @ SeenCopy { pod, database, not_compared, .. } in &copies.pods {
             let is_damaged = database.is_damaged() && seen.pod(pod).is_some_and(SeenPod::has_data);
             match not_compared.clone().filter(|_| !is_damaged) {

@@ -9,6 +9,7 @@ mod relocate;
 
 use crate::connect::rqlite::NodeState;
 use crate::error::{Error, Result};
+use crate::judge::diagnosis::Diagnosis;
 use crate::judge::outage::{self, Outage};
 use crate::judge::placement;
 use crate::observe::observation::{Fault, KubeNode, Observation, SeenPod};
@@ -111,6 +112,22 @@ fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> 
     };
     let action = Action::Survive { survivor: name.clone(), leader: leader.clone() };
     Ok(proposal(seen, format!("{cause} {plan}, and the other pods join it. No disk is deleted."), risks, action))
+}
+
+/// Replaces a damaged survivor by a pod whose log is equally new. If there is none, the proposal gets the damage as a risk.
+pub(crate) fn prefer_intact_survivor(diagnosis: &Diagnosis<'_>, mut recovery: Recovery) -> Recovery {
+    let Action::Survive { survivor, .. } = &recovery.action else { return recovery };
+    if !diagnosis.copies.get(survivor).is_some_and(|copy| copy.database.is_damaged()) {
+        return recovery;
+    }
+    if let Some(other) = diagnosis.origins().iter().find_map(|it| propose(diagnosis.seen, Some(it.pod())).ok()) {
+        return other;
+    }
+    recovery.risks.extend(diagnosis.evidence());
+    recovery
+        .risks
+        .push(format!("The other pods can get the damage of {survivor}. Their data is saved in files first."));
+    recovery
 }
 
 /// rqlited fails at each start if it is to recover such a log. `way_out` is a command.

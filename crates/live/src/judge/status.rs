@@ -73,8 +73,8 @@ pub struct PodStatus {
     pub name: String,
     /// Its role in the cluster.
     pub role: Role,
-    /// Whether it is Ready and follows the leader. For Kubernetes, a pod can also be Ready without one. If its role is
-    /// [unknown](Role::Unknown), this is what Kubernetes says.
+    /// Whether it is Ready and follows the leader. For Kubernetes, a pod can also be Ready without one. If its role or
+    /// that of the leader is [unknown](Role::Unknown), this is what Kubernetes says.
     pub is_ready: bool,
     /// How many committed log entries it hasn't applied.
     pub lag: Option<u64>,
@@ -126,7 +126,8 @@ impl Status {
         for effect in self.problems.iter_mut().filter(|it| guesses.iter().any(|guess| guess.next == it.next)) {
             effect.next.clone_from(&diagnosis.next);
         }
-        self.problems.insert(0, diagnosis);
+        let causes = self.problems.iter().take_while(|it| it.is_error && rows.is_blocked).count();
+        self.problems.insert(causes, diagnosis);
         self.is_healthy = false;
         self.may_fail = self.may_fail.map(|margin| margin.min(rows.margin));
         (self.critical_nodes, self.critical_zones) = (None, None);
@@ -250,10 +251,12 @@ fn pod_status(seen: &Observation, pod: &SeenPod) -> PodStatus {
             None => Role::Removed,
         },
     };
+    let is_leader_unknown = seen.leader().is_none() && seen.pods.iter().any(SeenPod::is_ready_without_login);
+    let may_follow = matches!(role, Role::Busy | Role::Unknown) || is_leader_unknown || seen.can_stand_in(&pod.name);
     PodStatus {
         name: pod.name.clone(),
         role,
-        is_ready: pod.unready.is_none() && (matches!(role, Role::Busy | Role::Unknown) || seen.can_stand_in(&pod.name)),
+        is_ready: pod.unready.is_none() && may_follow,
         lag: seen.lag(pod),
         version: pod.state.as_ref().map(|state| state.version.clone()),
         disk: pod.disk,

@@ -8,6 +8,7 @@ pub(crate) mod objects;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
 use futures_util::future::{join_all, try_join, try_join_all};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod, Secret};
@@ -168,7 +169,7 @@ impl LiveObservation {
         let behind = self.seen.in_contact().filter(|(_, state)| state.last_entry.1 < index);
         let behind: Vec<_> = behind.map(|(pod, _)| pod.name.clone()).collect();
         for pod in self.seen.pods.iter_mut().filter(|pod| behind.contains(&pod.name)) {
-            let count = tokio::time::timeout(PATIENCE, Box::pin(self.nodes[&pod.name].failed_snapshots())).await;
+            let count = tokio::time::timeout(PATIENCE, self.nodes[&pod.name].failed_snapshots().boxed()).await;
             pod.failed_snapshots = count.ok().and_then(Result::ok).unwrap_or_default();
         }
     }

@@ -54,6 +54,7 @@ pub struct Pods {
 #[serde(rename_all = "camelCase")]
 #[schemars(rename = "PlanEndpoint")]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub struct Endpoint {
     /// The StatefulSet of the voters.
     pub set: ObjectRef,

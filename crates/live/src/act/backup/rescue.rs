@@ -12,6 +12,7 @@ use crate::connect::release::Release;
 use crate::error::{Error, ErrorKind, Result};
 use crate::judge::diagnosis::{Origin, Step};
 use crate::observe::content::{Content, Examined};
+use crate::observe::gather::LiveObservation;
 use crate::observe::integrity::Integrity;
 use crate::observe::observation::SeenPod;
 
@@ -29,18 +30,23 @@ impl Release {
         diagnosis.explain(if can_save { damage.and(&format!("This saves an intact copy: {save}")) } else { damage })
     }
 
-    /// Saves the best intact copy, after the newest one has turned out to be damaged.
-    pub(super) async fn back_up_intact(&self, damage: Error, file: &Path) -> Result<NewestCopy> {
-        let examination = self.examine(self.observe_with_faults().await?).await?;
+    /// Saves the copy that the diagnosis ranks first.
+    pub(super) async fn back_up_best(&self, current: LiveObservation, file: &Path) -> Result<NewestCopy> {
+        let examination = self.examine(current).await?;
         let diagnosis = examination.diagnosis();
         let Some(mut copy) = self.save_first_intact(&examination, &diagnosis.origins(), file).await? else {
-            let flag = if diagnosis.needs_new_disks() { "--from FILE --start-over" } else { "--from FILE" };
-            let restore = self.commands().rqchart("restore", flag);
-            return Err(damage.and(&format!(
-                "No pod has an intact copy. This saves the damaged data, and loads a backup: {restore}"
-            )));
+            let flags = if diagnosis.needs_new_disks() { "--from FILE --start-over" } else { "--from FILE" };
+            let restore = self.commands().rqchart("restore", flags);
+            let error = Error::damaged("no pod has an intact copy, so nothing was saved".to_owned());
+            let error = diagnosis.evidence().iter().fold(error, |error, sentence| error.and(sentence));
+            return Err(error.and(&format!("This saves the damaged data, and loads a backup: {restore}")));
         };
-        copy.gaps.push(format!("The backup may lack the last writes, because {}", damage.reason()));
+        if let Some((leader, _)) = diagnosis.seen.leader().filter(|(leader, _)| leader.name != copy.pod) {
+            let leader = &leader.name;
+            copy.gaps.push(format!(
+                "The backup may lack the last writes: {leader} leads, but is damaged or has other rows."
+            ));
+        }
         Ok(copy)
     }
 
@@ -107,8 +113,13 @@ impl Release {
         let name = origin.pod();
         match origin {
             Origin::Database(_) => {
+                let node = current.node(name)?;
+                let state = node.state().await?;
+                if state.is_leader {
+                    return self.save_leader(current, (node, &state), file).await;
+                }
                 let pod = current.seen.pod(name).expect("the diagnosis has the pods of this observation");
-                self.save_follower(current, pod, &current.node(name)?.state().await?, file).await
+                self.save_follower(current, pod, &state, file).await
             }
             Origin::Volume(_) => self.save_from_volume(current, current.pod(name)?, file).await,
             Origin::Snapshot(_) => {

@@ -92,11 +92,6 @@ fn repair<'a>(diagnosis: &Diagnosis<'a>) -> Step<'a> {
     if let Some((pod, reason)) = unread {
         return Step::Wait(format!("the stored snapshot of {pod} wasn't checked: {reason}"));
     }
-    // `backup` saves the leader's database unless that is damaged.
-    let outvoted_leader = wrong.iter().find(|pod| diagnosis.leads(pod) && diagnosis.is_outvoted(pod));
-    if let Some(Err(refusal)) = outvoted_leader.map(|pod| diagnosis.check_deletion(pod)) {
-        return Step::Wait(refusal.to_string());
-    }
     replace_all(diagnosis, Step::Reload)
 }
 

@@ -51,11 +51,17 @@ impl Diagnosis<'_> {
         let saves = if best.is_empty() { String::new() } else { format!(" The next command only saves {best}.") };
         Some(match &self.step {
             Step::None => return None,
-            Step::Verify => "Each pod can check its own database, with its extensions. That needs a user with the permission query".to_owned(),
-            Step::Rebuild(pod) => {
-                format!("The right rows are on {right}. The next command replaces the disk of {pod}, and then names any further step")
+            Step::Verify => {
+                "Each pod can check its own database, with its extensions. That needs a user with the permission query"
+                    .to_owned()
             }
-            Step::Lead => format!("The right rows are on {right}. The next command lets another voter lead, and deletes no disk"),
+            Step::Rebuild(pod) => format!(
+                "The right rows are on {right}. The next command replaces the disk of {pod}, and then names any \
+                 further step"
+            ),
+            Step::Lead => {
+                format!("The right rows are on {right}. The next command lets another voter lead, and deletes no disk")
+            }
             Step::Reload => format!(
                 "No pod can be rebuilt from another, so the next commands save {best}, and load it. \
                  Rows that clients write between them are only in the file that the load saves first"
@@ -63,7 +69,9 @@ impl Diagnosis<'_> {
             Step::Restore => "No copy is intact. The next command saves the damaged data, and loads a backup. \
                               Newer rows are then only in the saved file"
                 .to_owned(),
-            Step::Wait(obstacle) => format!("No repair is safe yet, because {obstacle}.{saves} Correct that, and ask again with --rows"),
+            Step::Wait(obstacle) => {
+                format!("No repair is safe yet, because {obstacle}. Correct that, and ask again with --rows.{saves}")
+            }
             Step::Decide(Choice::FewerRows) => {
                 let way = match self.ranking.contested.first().filter(|pod| self.check_deletion(pod).is_ok()) {
                     Some(pod) => format!("use recover with --rebuild for {pod}"),
@@ -75,8 +83,8 @@ impl Diagnosis<'_> {
                 )
             }
             Step::Decide(Choice::NoMajority) => format!(
-                "No majority of the voters agrees, so you must decide.{saves} If its rows are right, restore that file: \
-                 docs/repairs.md#damaged-data"
+                "No majority of the voters agrees, so you must decide.{saves} If its rows are right, restore that file, \
+                 which replaces those of the other pods: docs/repairs.md#damaged-data"
             ),
             Step::Decide(Choice::DiffersAgain) => format!(
                 "A rebuild has given {} other rows again, so the majority may be wrong, and you must decide.{saves} \

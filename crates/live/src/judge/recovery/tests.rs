@@ -3,6 +3,7 @@ use crate::judge::diagnosis::diagnose;
 use crate::judge::diagnosis::examples::cluster;
 use crate::judge::spare::check_rebuild;
 use crate::observe::copies::Copies;
+use crate::observe::integrity::Integrity;
 use crate::observe::observation::examples::{healthy, spread};
 use crate::observe::observation::{Phase, Reach};
 
@@ -40,6 +41,19 @@ fn a_choice_must_not_be_behind() {
     assert!(decided(&seen, Some("a-0")).starts_with("a-0 is no pod that answers and has data"));
     let seen = seen.with_state(&[3], |state| state.last_entry = (2, 101));
     assert!(decided(&seen, Some("a-4")).starts_with("a-3 has a newer log"));
+}
+
+#[test]
+fn a_damaged_pod_survives_only_if_its_log_is_newer() {
+    for (last_index, expected, is_risk) in [(100, "a-4", false), (101, "a-3", true)] {
+        let seen = lost(5, 0, &[0, 1, 2]).with_state(&[3], |state| state.last_entry = (2, last_index));
+        let mut copies = Copies::unchecked(&seen);
+        copies.pods[3].database = Integrity::Damaged("is damaged".to_owned());
+        let Recovery { action, risks, .. } =
+            prefer_intact_survivor(&diagnose(&seen, &copies), propose(&seen, None).unwrap());
+        assert_eq!(action, Action::Survive { survivor: expected.to_owned(), leader: expected.to_owned() });
+        assert_eq!(risks.contains(&"The database of a-3 is damaged.".to_owned()), is_risk);
+    }
 }
 
 #[test]

@@ -38,11 +38,10 @@ impl Finding {
     pub(crate) fn judge(&self, has_extensions: bool, in_pod: Option<&Integrity>) -> Integrity {
         match (self, in_pod.filter(|result| !result.is_unknown())) {
             (_, Some(damaged @ Integrity::Damaged(_))) => damaged.clone(),
-            (Self::Damage(evidence), _) => Integrity::Damaged(evidence.clone()),
             (Self::Collation(evidence) | Self::Replaceable(evidence), None) if has_extensions => {
                 Integrity::Unknown(format!("without its extensions, SQLite says that it {evidence}"))
             }
-            (Self::Replaceable(evidence), None) => Integrity::Damaged(evidence.clone()),
+            (Self::Damage(evidence), _) | (Self::Replaceable(evidence), None) => Integrity::Damaged(evidence.clone()),
             // rqlited can't use an index either whose collation it lacks. `needs` warns of that.
             _ => Integrity::Intact,
         }

@@ -57,10 +57,8 @@ impl Diagnosis {
     /// Returns why the last container has ended, unless the answer of the running one shows that the cause is gone.
     fn remembered(&self, pod: &SeenPod) -> Option<Fault> {
         self.earlier.clone().filter(|fault| match fault {
-            // The next statement of its kind does it again.
-            Fault::StackOverflow | Fault::Deadlock { .. } => true,
-            // So does the next use of the snapshot.
-            Fault::DamagedSnapshot => true,
+            // The next statement of its kind, or the next use of the snapshot, does it again.
+            Fault::StackOverflow | Fault::Deadlock { .. } | Fault::DamagedSnapshot => true,
             // A busy pod may be applying the write that has filled its disk.
             Fault::FullDisk => !pod.has_data(),
             _ => !pod.has_data() && pod.leader_while_busy.is_none(),
