@@ -55,7 +55,7 @@ impl Release {
     /// # }
     /// ```
     pub async fn back_up(&self, file: &Path) -> Result<Content> {
-        match self.back_up_leader(file).await {
+        match self.back_up_leader(file).boxed().await {
             Err(damage) if damage.is_damage() => Err(self.explain_damage(damage).boxed().await),
             result => result,
         }
