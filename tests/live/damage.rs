@@ -233,6 +233,8 @@ fn run_case(release: &Release, case: &Case) -> Outcome<String> {
         }
     }
     let commands = follow_advice(release)?;
+    let is_unnoticed = commands.is_empty() && case.count(&[Damage::PlainValue]) < case.damage.len();
+    require(!is_unnoticed, || "status calls it healthy".to_owned())?;
     let (rows, is_changed) = final_rows(release, case.damage.len())?;
     let summary = format!("{rows} rows{}, after {commands:?}", if is_changed { " with the changed value" } else { "" });
     let was_decided = commands.iter().any(|command| command.starts_with("decision"));

@@ -75,7 +75,7 @@ impl Release {
     }
 }
 
-/// Whether a pod finds a reason to check its snapshot, without a download. It can only look while that snapshot has no WAL.
+/// Whether a pod finds a reason to check its snapshot, without a download. It can miss damage, as in a stored WAL.
 pub(crate) async fn is_suspect(node: &Node) -> bool {
     let output = node.api.run((&node.pod, &node.container), SCRIPT, &["compare"], node.api.connection.timeout).await;
     output.is_ok_and(|output| output.trim() == "differs")
@@ -128,7 +128,7 @@ async fn check(node: &Node, database: &Integrity, listing: &Listing, is_fresh: b
     download(node, "db.sqlite", copy.path()).await?;
     let rows = Examined::read(copy.path(), "the database").await?.content;
     Ok(if database.is_intact() && !snapshot.differences(&rows).is_empty() {
-        Integrity::Damaged("has other rows than the database of its pod".to_owned())
+        Integrity::Damaged("has other rows than its pod's database, so one of them is damaged".to_owned())
     } else if !is_comparable || rows.has_more_than(&snapshot) {
         Integrity::Unknown("it may lack rows of the database".to_owned())
     } else {
