@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::io::Write as _;
 use std::thread::sleep;
 use std::time::Duration;
 
@@ -60,7 +61,7 @@ impl Case {
         let mut random = Random(seed);
         let voters = *random.choose(&[1, 2, 3, 3, 3, 3, 5, 5]);
         let kinds = [Page, IndexedValue, PlainValue, Snapshot, RaftLog];
-        let (usual, first) = (*random.choose(&kinds), *random.choose(&Vec::from_iter(0..voters)));
+        let (usual, first) = (*random.choose(&kinds), random.below(voters));
         let mut damage = Vec::new();
         for ordinal in 0..voters {
             let other = *random.choose(&kinds);
@@ -174,29 +175,31 @@ fn advice(release: &Release) -> Outcome<Option<(String, String)>> {
 
 /// Follows the advice until the release is healthy. Returns the commands, in which "decision" stands for that of a person.
 fn follow_advice(release: &Release) -> Outcome<Vec<String>> {
-    let (mut commands, mut log) = (Vec::new(), String::new());
+    let mut commands = Vec::new();
     while let Some((next, message)) = advice(release)? {
-        require(commands.len() < COMMANDS, || format!("the advice never ends:\n{log}"))?;
-        let (before, command) = (disks(release)?, unattended(&next.replace("FILE", "good.sqlite")));
-        let (code, output) = release.run(&format!("rm -f rescued.sqlite; {command} --timeout 150"));
-        log.push_str(&format!("{message}\n$ {command}\n{output}exit code {code}\n"));
-        fs::write(release.path("repair.log"), &log)?;
+        require(commands.len() < COMMANDS, || "the advice never ends".to_owned())?;
+        let before = disks(release)?;
+        release.ok("rm -f rescued.sqlite")?;
+        let code = run_and_log(release, &message, &next.replace("FILE", "good.sqlite"))?;
         commands.push(next.replace(&format!(" rqdb -n {}", release.namespace), "").replace("rqchart ", ""));
-        let decision = if message.contains("you must decide") && next.starts_with("rqchart backup") {
-            require(disks(release)? == before, || format!("a disk is gone before a decision:\n{log}"))?;
+        if message.contains("you must decide") && next.starts_with("rqchart backup") {
+            require(disks(release)? == before, || "a disk is gone before a decision".to_owned())?;
+            // The way out of a decision must work, too.
             let file = if code == 0 { "rescued.sqlite" } else { "good.sqlite" };
             let flag = if message.contains("--start-over") { " --start-over" } else { "" };
-            format!("restore --from {file}{flag}")
-        } else {
-            continue;
-        };
-        // The way out of a decision must work, too.
-        let (code, output) = release.run(&format!("rqchart {decision} --yes --timeout 150"));
-        log.push_str(&format!("$ {decision}\n{output}exit code {code}\n"));
-        fs::write(release.path("repair.log"), &log)?;
-        commands.push(format!("decision: {decision}"));
+            run_and_log(release, "A person decides", &format!("rqchart restore --from {file}{flag}"))?;
+            commands.push(format!("decision: restore --from {file}{flag}"));
+        }
     }
     Ok(commands)
+}
+
+/// Returns the exit code. A failure is no error, because `status` must then name the next step.
+fn run_and_log(release: &Release, reason: &str, command: &str) -> Outcome<i32> {
+    let (code, output) = release.run(&format!("{} --timeout 150", unattended(command)));
+    let mut log = fs::File::options().create(true).append(true).open(release.path("repair.log"))?;
+    writeln!(log, "{reason}\n$ {command}\n{output}exit code {code}")?;
+    Ok(code)
 }
 
 /// Returns the number of items, and whether one was changed. Fails unless sqlite3 finds all pods intact and equal.

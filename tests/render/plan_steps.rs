@@ -214,7 +214,9 @@ fn shellcheck_finds_nothing_in_scripts() {
 #[test]
 fn a_script_ignores_a_finding_only_if_an_extension_can_explain_it() {
     let extension = "rqlite: {extensions: [{builtin: icu}]}\n";
-    for (values, claimed, is_refused) in [("", "lower", true), (extension, "lower", false), (extension, "trim", true)] {
+    for (values, claimed, is_refused) in
+        [("replicas: 3\n", "lower", true), (extension, "lower", false), (extension, "trim", true)]
+    {
         let plan = plan(&read(values), &read(&format!("{values}storage: {{ephemeral: true}}")), &Sources::default());
         let mut commands = plan.steps.iter().flat_map(|step| &step.commands);
         let check = commands.find_map(|command| command.split_once(".part); ")?.1.split_once("\" 2>&1"));

@@ -31,7 +31,8 @@ const RELEASES: [(&str, &[u8]); 8] = [
 
 /// Returns the path of the values for most branches. Archives from before 70acdab have them in `tests/golden`.
 fn most_values(workdir: &Workdir) -> String {
-    let path = workdir.files("tests").into_keys().next().expect("the archive has one file of the tests");
+    let path =
+        workdir.files("tests").into_keys().find(|path| path.ends_with("values.yaml")).expect("the archive has it");
     format!("tests/{path}")
 }
 
