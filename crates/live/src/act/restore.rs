@@ -223,7 +223,7 @@ impl Release {
         }
         let broken_pod = current.seen.pods.iter().find(|pod| pod.cannot_open_data()).map(|pod| pod.name.clone());
         if let Some(pod) = broken_pod.as_ref().filter(|_| scales_in) {
-            let rows = self.commands().rqchart("status", "--rows");
+            let rows = self.commands().status_rows();
             return Err(Error::refused(format!(
                 "{pod} can't open its data, and a backup of this size needs all pods. This names the way out: {rows}"
             )));

@@ -9,6 +9,7 @@ use serde_json::json;
 
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
+use crate::observe::backup_file::temporary_wal;
 
 const SCRIPT: &str = include_str!("volume.sh");
 
@@ -68,9 +69,7 @@ impl Volume<'_> {
 
     /// Downloads the database in a folder of the volume, with its WAL, as one file.
     pub(crate) async fn download_folder(&self, folder: &str, file: &Path) -> Result<()> {
-        let mut wal = file.as_os_str().to_owned();
-        wal.push("-wal");
-        let wal = tempfile::TempPath::try_from_path(wal).map_err(|error| Error::file("write", file, error))?;
+        let wal = temporary_wal(file)?;
         self.download(&format!("{folder}/db.sqlite"), file).await?;
         self.download(&format!("{folder}/db.sqlite-wal"), &wal).await?;
         let path = file.to_owned();

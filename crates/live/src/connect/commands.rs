@@ -85,6 +85,14 @@ impl Commands {
         self.rqchart("status", "")
     }
 
+    pub(crate) fn status_rows(&self) -> String {
+        self.rqchart("status", "--rows")
+    }
+
+    pub(crate) fn rebuild(&self, pod: &str) -> String {
+        self.rqchart("recover", &format!("--rebuild {pod}"))
+    }
+
     pub(crate) fn rqchart(&self, command: &str, arguments: &str) -> String {
         format!("rqchart {command} {} {} {arguments}", self.release, self.flags).trim_end().to_owned()
     }

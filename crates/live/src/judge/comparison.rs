@@ -112,7 +112,7 @@ impl Comparison {
                     let helps = matches!(diagnosis.step, Step::Rebuild(_))
                         && wrong.contains(&pod.as_str())
                         && diagnosis.check_deletion(pod).is_ok();
-                    let repair = helps.then(|| seen.commands.rqchart("recover", &format!("--rebuild {pod}")));
+                    let repair = helps.then(|| seen.commands.rebuild(pod));
                     let tables = copies.groups.gap(pod, reference).unwrap_or_default().tables;
                     comparison.different.push(Difference { pod: pod.clone(), tables, repair });
                 }

@@ -50,7 +50,7 @@ fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> 
     if let Some((leader, _)) = seen.leader() {
         return match &seen.sets[0].recovering {
             Some(pod) if seen.pod(pod).is_some_and(SeenPod::is_losing_disk) => {
-                let command = seen.commands.rqchart("recover", &format!("--rebuild {pod}"));
+                let command = seen.commands.rebuild(pod);
                 Err(Error::refused(format!("a rebuild was interrupted. This finishes it: {command}")))
             }
             Some(pod) => {

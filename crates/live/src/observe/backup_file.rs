@@ -125,6 +125,13 @@ pub(crate) fn temporary() -> Result<tempfile::NamedTempFile> {
     tempfile::NamedTempFile::with_prefix("rqchart-").map_err(|error| Error::cannot("create a temporary file", error))
 }
 
+/// Returns the path of a database's WAL. The file is deleted when the path is dropped.
+pub(crate) fn temporary_wal(database: &Path) -> Result<TempPath> {
+    let mut wal = database.as_os_str().to_owned();
+    wal.push("-wal");
+    TempPath::try_from_path(wal).map_err(|error| Error::file("write", database, error))
+}
+
 #[cfg(test)]
 #[expect(clippy::disallowed_methods, reason = "these tests write files")]
 mod tests {

@@ -135,7 +135,7 @@ impl Content {
 
     /// Returns the warning for a file that is neither known to be intact nor to be damaged.
     pub(crate) fn doubt(&self) -> Option<String> {
-        let reason = self.integrity.evidence().filter(|_| self.integrity.is_unknown())?;
+        let Integrity::Unknown(reason) = &self.integrity else { return None };
         Some(format!("the file isn't known to be intact: {reason}. An extension of the release can explain that"))
     }
 

@@ -63,8 +63,7 @@ impl Copies {
     pub(crate) async fn ask_pods(current: &LiveObservation) -> Self {
         let mut copies = Self::unchecked(&current.seen);
         let ask = |copy: &mut SeenCopy| {
-            let has_data = current.seen.pod(&copy.pod).is_some_and(SeenPod::has_data);
-            let node = current.node(&copy.pod).ok().filter(|_| has_data);
+            let node = current.node_with_data(&copy.pod);
             async move { Some(Integrity::ask(node?).await) }
         };
         let answers = join_all(copies.pods.iter_mut().map(ask).collect::<Vec<_>>()).await;
@@ -91,8 +90,7 @@ impl Release {
         let mut pairs = Pairs::new(current);
         Box::pin(self.compare_copies(&current.seen, &mut copies, &mut pairs)).await;
         for copy in &mut copies.pods {
-            let has_data = current.seen.pod(&copy.pod).is_some_and(SeenPod::has_data);
-            let Some(node) = current.node(&copy.pod).ok().filter(|_| has_data) else { continue };
+            let Some(node) = current.node_with_data(&copy.pod) else { continue };
             if copy.database.is_unknown()
                 && let Err(error) = Box::pin(pairs.check(&copy.pod)).await
             {
@@ -113,7 +111,8 @@ impl Release {
         let Some((leader, _)) = seen.leader() else { return };
         let Copies { pods, groups, .. } = copies;
         // A member that can't catch up never has the index of the others.
-        let can_compare = |pod: &SeenPod| seen.is_in_contact(&pod.name) && pod.has_data() && pod.failed_snapshots == 0;
+        let can_compare =
+            |pod: &SeenPod| seen.is_in_contact(&pod.name) && pod.has_data() && !pod.cannot_store_snapshot();
         let mut members: Vec<_> = pods.iter_mut().filter(|copy| seen.pod(&copy.pod).is_some_and(can_compare)).collect();
         // Each pod is compared with the first, and a damaged one may be unable to send a backup.
         members.sort_by_key(|copy| (copy.database.is_damaged(), copy.pod != leader.name));

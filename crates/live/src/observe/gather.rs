@@ -106,6 +106,10 @@ impl LiveObservation {
         self.nodes.get(pod).ok_or_else(|| Error::no_answer(pod))
     }
 
+    pub(crate) fn node_with_data(&self, pod: &str) -> Option<&Node> {
+        self.nodes.get(pod).filter(|_| self.seen.pod(pod).is_some_and(SeenPod::has_data))
+    }
+
     /// Returns the node of a busy pod, if possible the leader's.
     pub(crate) fn busy_node(&self) -> Option<&Node> {
         let leads = |node: &&Node| self.seen.pods.iter().any(|pod| pod.leader_while_busy.as_ref() == Some(&node.pod));

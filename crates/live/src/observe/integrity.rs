@@ -57,13 +57,6 @@ impl Integrity {
     pub(crate) fn is_unknown(&self) -> bool {
         matches!(self, Self::Unknown(_))
     }
-
-    pub(crate) fn evidence(&self) -> Option<&str> {
-        match self {
-            Self::Intact => None,
-            Self::Damaged(text) | Self::Unknown(text) => Some(text),
-        }
-    }
 }
 
 /// Whether a text has an error of SQLite about a damaged file.

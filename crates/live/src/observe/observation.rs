@@ -384,7 +384,7 @@ impl Observation {
     pub(crate) fn is_behind(&self, pod: &SeenPod) -> bool {
         let Some(((_, leader), state)) = self.leader().zip(pod.state.as_ref()) else { return false };
         let lacks_log = !state.has_data() || state.last_entry.1 + MAX_LAG < leader.snapshot_index;
-        self.is_in_contact(&pod.name) && (lacks_log || pod.failed_snapshots > 0)
+        self.is_in_contact(&pod.name) && (lacks_log || pod.cannot_store_snapshot())
     }
 
     /// Whether a member counts for the quorum now, so that another one can fail.
@@ -394,7 +394,7 @@ impl Observation {
 
     /// Returns a member that has refused the leader's snapshot, and so can't catch up.
     pub(crate) fn stuck_member(&self) -> Option<&SeenPod> {
-        self.pods.iter().find(|pod| pod.failed_snapshots > 0)
+        self.pods.iter().find(|pod| pod.cannot_store_snapshot())
     }
 
     /// Returns how many more voters may fail before writes stop. `None` without a leader.
@@ -441,6 +441,11 @@ impl SeenPod {
         self.fault == Some(Fault::DamagedData)
     }
 
+    /// Whether it has failed to store the leader's snapshot, which it needs to catch up.
+    pub(crate) fn cannot_store_snapshot(&self) -> bool {
+        self.failed_snapshots > 0
+    }
+
     pub(crate) fn has_data(&self) -> bool {
         self.state.as_ref().is_some_and(NodeState::has_data)
     }
@@ -448,7 +453,7 @@ impl SeenPod {
     /// Returns the best explanation of why it isn't a working member.
     pub(crate) fn trouble(&self) -> &str {
         match &self.state {
-            Some(_) if self.failed_snapshots > 0 => "it can't store the snapshot that the leader sends",
+            Some(_) if self.cannot_store_snapshot() => "it can't store the snapshot that the leader sends",
             Some(state) if !state.has_data() && state.leader.is_some() => {
                 "it has no data yet, and waits for the leader's"
             }

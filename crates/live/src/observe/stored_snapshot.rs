@@ -15,7 +15,7 @@ use crc::{CRC_32_ISCSI, Crc, Table};
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Encoding, Node};
 use crate::error::{Error, Result};
-use crate::observe::backup_file::temporary;
+use crate::observe::backup_file::{temporary, temporary_wal};
 use crate::observe::content::Examined;
 use crate::observe::integrity::Integrity;
 use crate::observe::page_hash::PageHash;
@@ -144,9 +144,7 @@ fn replaced_by_log(database: &Integrity) -> Integrity {
 /// Builds the database as a receiver does. The error says what is damaged.
 async fn assemble(node: &Node, listing: &Listing, file: &Path) -> Result<()> {
     let parts = listing.parts().map_err(Error::damaged)?;
-    let mut wal = file.as_os_str().to_owned();
-    wal.push("-wal");
-    let wal = tempfile::TempPath::try_from_path(wal).map_err(|error| Error::file("write", file, error))?;
+    let wal = temporary_wal(file)?;
     // rqlited also exits because of a file that it no longer needs.
     for superseded in parts.superseded {
         download_checked(node, superseded, file).await?;

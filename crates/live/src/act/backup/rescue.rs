@@ -21,7 +21,7 @@ impl Release {
     pub(super) async fn explain_damage(&self, damage: Error) -> Error {
         let examination = async { self.examine(self.observe_with_faults().await?).await };
         let Ok(examination) = examination.await else {
-            return damage.and(&format!("This checks all pods: {}", self.commands().rqchart("status", "--rows")));
+            return damage.and(&format!("This checks all pods: {}", self.commands().status_rows()));
         };
         let diagnosis = examination.diagnosis();
         let save = self.commands().rqchart("backup", "--without-leader -o FILE");

@@ -82,7 +82,7 @@ impl Release {
         if pods.is_empty() {
             return Ok(());
         }
-        let rows = self.commands().rqchart("status", "--rows");
+        let rows = self.commands().status_rows();
         Err(Error::failed(format!("these pods differ {from}: {}", pods.join("; ")))
             .and(&format!("This names the repair: {rows}")))
     }

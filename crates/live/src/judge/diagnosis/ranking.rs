@@ -39,7 +39,8 @@ impl<'a> Ranking<'a> {
         let contested: Vec<_> = damaged().filter(has_more).collect();
         let is_outranked =
             |pod: &str| damaged().any(|it| it == pod) && groups.contains(pod) && !contested.contains(&pod);
-        let mut running = seen.pods.iter().filter(|pod| pod.is_wanted && pod.has_data() && pod.failed_snapshots == 0);
+        let mut running =
+            seen.pods.iter().filter(|pod| pod.is_wanted && pod.has_data() && !pod.cannot_store_snapshot());
         let outranks_all = running.all(|pod| agreeing.contains(&pod.name.as_str()) || is_outranked(&pod.name));
 
         let is_decided = best.database.is_intact() && (voters(&agreeing) >= state.majority() || outranks_all);

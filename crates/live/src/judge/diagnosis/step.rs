@@ -113,7 +113,7 @@ fn without_intact_database<'a>(diagnosis: &Diagnosis<'a>) -> Step<'a> {
 /// Returns a step that loads a file into all pods, if all can take it and work afterwards.
 fn replace_all<'a>(diagnosis: &Diagnosis<'a>, step: Step<'a>) -> Step<'a> {
     let seen = diagnosis.seen;
-    let is_beyond_load = |pod: &SeenPod| pod.cannot_open_data() || pod.failed_snapshots > 0;
+    let is_beyond_load = |pod: &SeenPod| pod.cannot_open_data() || pod.cannot_store_snapshot();
     let wanted = || seen.pods.iter().filter(|pod| pod.is_wanted);
     if let Some(pod) = wanted().find(|pod| !seen.can_stand_in(&pod.name) && !is_beyond_load(pod)) {
         return Step::Wait(format!("{} isn't a working member: {}", pod.name, pod.trouble()));
@@ -139,5 +139,5 @@ fn without_leader<'a>(diagnosis: &Diagnosis<'a>) -> Step<'a> {
 }
 
 fn is_stuck(diagnosis: &Diagnosis<'_>, pod: &str) -> bool {
-    diagnosis.seen.pod(pod).is_some_and(|pod| pod.failed_snapshots > 0)
+    diagnosis.seen.pod(pod).is_some_and(SeenPod::cannot_store_snapshot)
 }

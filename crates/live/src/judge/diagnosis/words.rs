@@ -112,7 +112,7 @@ impl Diagnosis<'_> {
         Some(match &self.step {
             Step::None => return None,
             Step::Verify => commands.rqchart("status", "--rows --user NAME"),
-            Step::Rebuild(pod) => commands.rqchart("recover", &format!("--rebuild {pod}")),
+            Step::Rebuild(pod) => commands.rebuild(pod),
             Step::Lead => commands.rqchart("recover", ""),
             Step::Reload => format!("{save} && {}", commands.restore_file(RESCUED.as_ref())),
             Step::Restore => commands.rqchart("restore", backup),

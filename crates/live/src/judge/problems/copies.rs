@@ -32,11 +32,7 @@ pub(super) fn cannot_open(seen: &Observation, pod: &SeenPod) -> Option<Problem> 
         return Problem::from_diagnosis(&diagnosis).filter(|_| !matches!(diagnosis.step, Step::Wait(_)));
     }
     // `recover` checks the other copies before it deletes a disk.
-    let next = if check_rebuild(seen, name).is_ok() {
-        commands.rqchart("recover", &format!("--rebuild {name}"))
-    } else {
-        commands.rqchart("status", "--rows")
-    };
+    let next = if check_rebuild(seen, name).is_ok() { commands.rebuild(name) } else { commands.status_rows() };
     let message = format!("rqlited can't open the data of {name}, and exits at every start");
     Some(Problem::error(ProblemKind::DataDamaged, message, next))
 }
@@ -47,11 +43,11 @@ pub(super) fn damaged_snapshot(seen: &Observation, pod: &SeenPod) -> Option<Prob
         "the stored snapshot of {} is damaged. rqlited has exited, and will again when it next uses it",
         pod.name
     );
-    Some(Problem::error(ProblemKind::DataDamaged, message, seen.commands.rqchart("status", "--rows")))
+    Some(Problem::error(ProblemKind::DataDamaged, message, seen.commands.status_rows()))
 }
 
 pub(super) fn cannot_catch_up(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
-    let (leader, _) = seen.leader().filter(|_| pod.failed_snapshots > 0)?;
+    let (leader, _) = seen.leader().filter(|_| pod.cannot_store_snapshot())?;
     let message = format!(
         "{} can't store the snapshot that {} sends, which may be damaged. So it can't catch up, and can't stand in for another \
          voter. Let another voter lead",

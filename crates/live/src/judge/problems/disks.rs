@@ -51,7 +51,7 @@ pub(super) fn deleted_claim(seen: &Observation, pod: &SeenPod) -> Option<Problem
     let message = format!("the PVC {} is deleted, so {} loses its disk when it stops", claim.name, pod.name);
     let (commands, file) = (&seen.commands, format!("{}.sqlite", seen.commands.release));
     let next = if seen.margin() > Some(0) {
-        commands.rqchart("recover", &format!("--rebuild {}", pod.name))
+        commands.rebuild(&pod.name)
     } else if seen.pods.len() == 1 {
         let restart = commands.kubectl(&format!("delete pod {}", pod.name));
         let wait = commands.kubectl(&format!("rollout status statefulset/{}", pod.set));

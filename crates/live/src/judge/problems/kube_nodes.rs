@@ -71,7 +71,7 @@ fn unreachable_volume(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
         _ => format!("bring back or add a node that can use the volume {}", claim.volume.as_deref()?),
     };
     let if_lost = Some(match seen.leader() {
-        Some(_) => commands.rqchart("recover", &format!("--rebuild {name}")),
+        Some(_) => commands.rebuild(name),
         None => commands.kubectl(&format!("delete pvc/{} pod/{name} --ignore-not-found", claim.name)),
     });
     let message = format!("no node that could run {name} can use its volume");

@@ -71,7 +71,7 @@ pub(crate) fn propose_move(seen: &Observation, plan: Move, diagnosis: Option<&Di
     };
     let refill = refill(diagnosis, name)?;
     if diagnosis.differs(name) && seen.pod(name).is_some_and(SeenPod::has_data) {
-        let command = seen.commands.rqchart("recover", &format!("--rebuild {name}"));
+        let command = seen.commands.rebuild(name);
         return Err(Error::refused(format!(
             "{name} is damaged, or has other rows than the majority. This saves them first: {command}"
         )));

@@ -142,7 +142,7 @@ impl Run<'_> {
         ));
         if self.journal.keeps_data {
             self.journal.skips_load = true;
-            let rows = self.cluster.commands(self.release).rqchart("status", "--rows");
+            let rows = self.cluster.commands(self.release).status_rows();
             return error.and(&format!(
                 "The database keeps that data. But the change can have dropped rows, or left the pods with different ones. \
                  This compares them, and names the repair: {rows}"
