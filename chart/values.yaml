@@ -352,7 +352,8 @@ metrics:
       restarts: 2
       # `RqliteWalLarge`: how large SQLite's write-ahead log (WAL) may be.
       walSize: "256Mi"
-      # `RqliteBackupOld`: how old the last automatic backup may be. Use more than its interval.
+      # `RqliteBackupOld`: how old the last automatic backup may be, or the last one of a suspended schedule. Use more
+      # than the interval of automatic backups.
       backupAge: "24h"
       # `RqliteCdcBacklog`: how many batches of changes may wait to be sent.
       cdcBacklog: 10000

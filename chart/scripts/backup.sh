@@ -1,6 +1,6 @@
 #!/bin/sh
 # Makes a backup, checks that it can be restored, and deletes the oldest ones beyond KEEP.
-# Environment: NAME (start of the file names), KEEP. Arguments: flags for the rqlited that restores the copy.
+# Environment: NAME (start of the file names), KEEP, JOB. Arguments: flags for the rqlited that restores the copy.
 # A copy gets its final name only after the check. If anything fails, earlier copies stay.
 # shellcheck disable=SC2153 # NAME is not a misspelling of name
 set -eu
@@ -82,6 +82,7 @@ show() { cat "$folder/$1"; }
 mark() { echo "$2" >"$part" && sync && mv "$part" "$folder/$1" && sync; }
 remove() { rm -f "$folder/$1"; }
 sizes() { for file in $(copies); do echo "$(stat -c %s "$folder/$file");$file"; done; }
+free_bytes() { stat -f -c '%b %a %S' "$folder" | awk '$1 > 0 { printf "%.0f\n", $2 * $3 }'; }
 
 rm -f "$folder/.$NAME".*.part # left by a stopped job
 for file in $(copies); do chmod o= "$folder/$file" 2>/dev/null || :; done # some volumes have no modes

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
 # Deletes old copies, but holds the last one from before a loss of data. docs/scripts.md explains the rules.
 # backup.sh and upload.sh source this file. They define `fail MESSAGE`, and these functions for the files beside the copies:
-# `is_listed NAME`, `show NAME`, `mark NAME TEXT`, `remove NAME`, and `sizes`, which prints SIZE;NAME for each.
+# `is_listed NAME`, `show NAME`, `mark NAME TEXT`, `remove NAME`, `sizes`, which prints SIZE;NAME for each, and `free_bytes`,
+# which prints nothing if the store doesn't say. JOB is the name of the Job. It isn't set while the schedule is suspended.
 
 # before_loss FACTS: reads the facts of earlier copies, and prints the name and the bytes of the newest one whose data is lost.
 # Facts are: name, bytes of all rows, last index of the Raft log, checksum.
@@ -26,6 +27,42 @@ hold() {
     if [ "$(show "$replaced.rqchart-hold")" -le $(($2 * 2)) ] && remove "$replaced.rqchart-hold"; then held=${held% *}; fi ;;
   esac
   held="$held $1"
+}
+
+# is_scheduled: succeeds unless a person has started the job. A CronJob ends the name with the minutes since 1970.
+is_scheduled() {
+  [ -z "${JOB-}" ] || echo "$JOB" | grep -qE -e '-(29|[3-9][0-9])[0-9]{6}$'
+}
+
+# has_room: succeeds if the next copy fits, also if it is a tenth larger than the new one.
+has_room() {
+  free=$(free_bytes)
+  [ -z "$free" ] || sizes | awk -F ';' -v new="$new" -v free="$free" '$2 == new && $1 * 1.1 > free + 0 { exit 1 }'
+}
+
+# may_delete NAME: a person may run the job again and again after a mistake. That must not delete the copy from before it.
+may_delete() {
+  is_scheduled || is_listed "$1.rqchart-free" && return 0
+  has_room && return 1
+  echo "${0##*/}: warning: the next backup would not fit beside $1"
+}
+
+# delete_old COPY...: deletes the first copies beyond KEEP. Puts those that the next scheduled job will delete into $due.
+delete_old() {
+  due=''
+  while [ $# -ge "$KEEP" ] && [ $# -gt 0 ]; do
+    case "$held " in *" $1 "*) ;; *)
+      if [ $# -gt "$KEEP" ] && [ $# -gt 1 ] && may_delete "$1"; then
+        remove "$1" || fail "$new is safe, but $1 cannot be deleted: allow the job to delete files there"
+        for file in "$1.rqchart-part" "$1.rqchart-whole" "$1.rqchart-free"; do ! is_listed "$file" || remove "$file" || :; done
+        echo "${0##*/}: removed $1"
+      else
+        due="$due $1"
+      fi
+      ;;
+    esac
+    shift
+  done
 }
 
 # rotate NEW FACTS RECORD EARLIER: FACTS are those of the copy NEW, without its name. The file RECORD has the facts of the copies
@@ -61,15 +98,11 @@ rotate() {
   [ -z "$facts" ] || mark "$record" "$(printf '%s\n' "$known" "$new $facts" | grep .)" ||
     echo "${0##*/}: warning: cannot write $record, so the next job may not notice a loss of data" >&2
 
-  while [ $# -gt "$KEEP" ] && [ $# -gt 1 ]; do
-    case "$held " in *" $1 "*) ;; *)
-      remove "$1" || fail "$new is safe, but $1 cannot be deleted: allow the job to delete files there"
-      for file in "$1.rqchart-part" "$1.rqchart-whole"; do ! is_listed "$file" || remove "$file" || :; done
-      echo "${0##*/}: removed $1"
-      ;;
-    esac
-    shift
-  done
+  delete_old "$@"
+  if ! is_scheduled && [ -n "$due" ]; then
+    for file in $due; do echo "${0##*/}: the next scheduled job will delete $file"; done
+    echo "${0##*/}: this saves a backup on your machine: rqchart backup --from-copy NAME -o FILE"
+  fi
   for file in $held; do
     echo "${0##*/}: warning: $file is held beyond keep: after it, the database started again from nothing or lost most of its data"
   done

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Uploads the copy that backup.sh has made, reads it back, and deletes the oldest ones in the store beyond KEEP.
-# Environment: NAME and NAMESPACE of the release, KEEP, FOLDER (as rclone writes it), rclone's settings for the store, and
+# Environment: NAME and NAMESPACE of the release, KEEP, JOB, FOLDER (as rclone writes it), rclone's settings for the store, and
 # ENCRYPTION_KEY if copies are encrypted. With RQCHART_TRY, it only tests the store. If anything fails, earlier copies stay.
 set -eu
 . "${0%/*}/store.sh"
@@ -62,6 +62,7 @@ mark() {
 show() { rclone cat "$FOLDER/$1"; }
 remove() { rclone deletefile "$FOLDER/$1"; }
 sizes() { printf '%s\n' "$listing" "$(stat -c %s "$copy.gz");$new"; }
+free_bytes() { command rclone about --json "$FOLDER/" 2>/dev/null | sed -n 's/.*"free": *\([0-9]*\).*/\1/p'; }
 
 upload() {
   rclone copyto "$copy.gz" "$place" || fail "cannot upload $new; earlier copies stay"

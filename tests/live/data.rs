@@ -98,6 +98,7 @@ pub fn scheduled_copies(release: &Release) -> Outcome {
     release.execute("DELETE FROM t")?;
     release.ok("rqchart restore --from-copy latest --yes")?;
     release.expect_rows(&[500])?;
+    release.expect("rqchart backup --from-copy latest -o fetched.sqlite", 0, &["fetched.sqlite is good", "500"])?;
     release.ok("rqchart restore --yes --from-copy $(rqchart backup --list | grep -m 1 -o '^rqdb[^ ]*')")?;
     release.expect_rows(&[1000])?;
     release.ok("! kubectl get jobs | grep rqdb-backup-read").map(drop)

@@ -211,7 +211,7 @@ pub fn lost_data(release: &Release, has_store: bool) -> Outcome {
     release.ok(&format!("rqchart backup {let_go} && rqchart backup --job"))?;
     release.ok(&without("backup-held"))?;
     let left = release.ok(list)?;
-    require(left.lines().count() == 2 && !left.contains(&good), || left.clone())
+    require(left.lines().count() == 4 && !left.contains(&good), || left.clone())
 }
 
 pub fn automatic_uploads(release: &Release) -> Outcome {

@@ -20,6 +20,7 @@ mod habits;
 mod health;
 mod like_helm;
 mod manual;
+mod mistakes;
 mod moves;
 mod neighbours;
 mod old_upload;
@@ -48,6 +49,7 @@ use rqchart_tests::programs;
 use rqchart_tests::proxy::Fault;
 use rqchart_tests::skip::{self, When};
 use rqchart_tests::version;
+use rustix::process::Signal;
 
 use release::Release;
 use stores::Kind;
@@ -63,6 +65,9 @@ const SMALL_DISK: &str = "{storage: {ephemeral: true}, patches: [{kind: Stateful
 const BUCKET: &str = "{backup: {scheduled: {schedule: '0 0 29 2 *', s3: {
     bucket: copies, endpoint: 'http://store:9000', forcePathStyle: true, credentialsSecret: {name: keys}}}}}";
 const ON_A_VOLUME: &str = "{replicas: 1, backup: {scheduled: {schedule: '0 0 29 2 *'}}}";
+
+const AUTOSCALED_READERS: &str =
+    "{readers: {autoscaling: {minReplicas: 2, maxReplicas: 3, targetCPUUtilizationPercentage: 80}}}";
 
 const TO_PAUSE: &str = "{replicas: 5, readers: {replicas: 1}, membership: {grace: 30s, prune: true},
     backup: {scheduled: {schedule: '0 0 29 2 *'}}}";
@@ -150,6 +155,17 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("damage-4", "{replicas: 1}", |it| damage::at_random(it, 3))),
     ("open", ("bad-snapshot", "{}", damage::member_cannot_catch_up)),
     ("secured", ("bad-majority", "{}", damage::majority_is_repaired)),
+    ("secured", ("undo", mistakes::SHOP, mistakes::undo)),
+    ("open", ("undo-int", "{}", |it| mistakes::interrupt_each_step(it, Signal::INT, true))),
+    ("open", ("undo-int-again", "{}", |it| mistakes::interrupt_each_step(it, Signal::INT, false))),
+    ("open", ("undo-hup", "{}", |it| mistakes::interrupt_each_step(it, Signal::HUP, true))),
+    ("open", ("undo-hup-again", "{}", |it| mistakes::interrupt_each_step(it, Signal::HUP, false))),
+    ("open", ("undo-term", "{}", |it| mistakes::interrupt_each_step(it, Signal::TERM, true))),
+    ("open", ("undo-term-again", "{}", |it| mistakes::interrupt_each_step(it, Signal::TERM, false))),
+    ("open", ("undo-kill", "{}", |it| mistakes::interrupt_each_step(it, Signal::KILL, true))),
+    ("open", ("undo-kill-again", "{}", |it| mistakes::interrupt_each_step(it, Signal::KILL, false))),
+    ("open", ("undo-readers", AUTOSCALED_READERS, mistakes::give_up_with_readers)),
+    ("open", ("undo-uploads", "{replicas: 1}", mistakes::uploads_follow_each_load)),
     ("open", ("before-load", "{replicas: 1}", connection::failure_before_a_load)),
     ("open", ("slow", "{}", connection::slow_restore)),
     ("secured", ("slow-downloads", "{}", connection::slow_downloads)),

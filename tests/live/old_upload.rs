@@ -88,7 +88,6 @@ pub fn with_another_backup(release: &Release) -> Outcome {
     release.execute("INSERT INTO t VALUES (8, 8)")?;
     expect_upload(&store, "db.sqlite.gz", 8)?;
     release.ok(&format!("{DELETE}; {APPLY} --from-copy latest"))?;
-    release.execute("UPDATE t SET content = 0")?; // rqlited uploads a loaded file only after a write
     expect_upload(&store, "db.sqlite.gz", 7)?;
     let kept = kept_name(release)?;
     expect_upload(&store, &kept, 8)?;
@@ -108,6 +107,8 @@ pub fn with_another_backup(release: &Release) -> Outcome {
 
     release.ok(&format!("{DELETE}; kubectl delete secret keys; {}; {APPLY}", KEYS.replace("test-secret", "wrong")))?;
     let status = release.expect("rqchart status", 0, &["[upload-not-kept]", "SignatureDoesNotMatch"])?;
+    let restore = "rqchart backup -o empty.sqlite; rqchart restore --from empty.sqlite --yes";
+    release.expect(restore, 0, &["the backup isn't uploaded yet"])?;
     release.follow(line_after(&status, "This ends the warning: ")?)?;
     release.expect("rqchart status | grep upload-not-kept", 1, &[]).map(drop)
 }

@@ -11,6 +11,9 @@ use crate::data::scheduled_copies;
 use crate::release::Release;
 
 const APPLY: &str = "rqchart apply rqdb -f values.yaml -f backup.yaml --yes";
+/// Runs the job under the name that its CronJob would give it now, and prints its log.
+const SCHEDULED_JOB: &str = "job=rqdb-backup-$(($(date +%s) / 60)); kubectl create job $job --from cronjob/rqdb-backup
+    kubectl wait job/$job --for condition=complete --timeout 3m; kubectl logs job/$job";
 /// Lists the backups without their markers.
 const LIST: &str = "ls | grep -v rqchart-";
 /// A row that must not be readable in the store of encrypted copies.
@@ -93,7 +96,7 @@ pub fn copies_in_a_store(release: &Release, kind: Kind, is_encrypted: bool) -> O
     release.expect(&format!("{APPLY} --from-copy {oldest}"), 0, &["Restored"])?;
     release.expect_rows(&[1000])?;
     release.ok("rqchart backup --job; rqchart backup --job")?;
-    release.expect("rqchart backup --job", 0, &["upload.sh: removed"])?;
+    release.expect(SCHEDULED_JOB, 0, &["upload.sh: removed"])?;
     let copies = release.expect("rqchart backup --list", 0, &[oldest, newest])?;
     assert_eq!(copies.lines().filter(|line| line.starts_with("rqdb.")).count(), 4, "{copies}");
     Ok(())
@@ -111,7 +114,7 @@ pub fn copies_on_a_volume(release: &Release) -> Outcome {
     release.expect(apply, 0, &["Restored"])?;
     release.expect_rows(&[1000])?;
     release.ok("rqchart backup --job")?;
-    release.expect("rqchart backup --job", 0, &["backup.sh: removed"])?;
+    release.expect(SCHEDULED_JOB, 0, &["backup.sh: removed"])?;
     release.expect("rqchart backup --list", 0, &[old]).map(drop)
 }
 

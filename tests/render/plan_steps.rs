@@ -133,7 +133,7 @@ const STEPS: &[(&str, &str, &[&str])] = &[
     (
         "replicas: 2\nstorage: {ephemeral: true}",
         "replicas: 2\nstorage: {ephemeral: true}\nrevision: a",
-        &["Stop all clients", "Back up", "at most 100 MB", "--replicas=0", "kubectl apply -f", ".restore"],
+        &["Stop all clients", "Back up", "at most 67 MB", "--replicas=0", "kubectl apply -f", ".restore"],
     ),
     (
         "{}",

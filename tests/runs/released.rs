@@ -116,7 +116,10 @@ fn the_same_command_finishes_a_released_run() {
                 let error = Box::pin(person.run(case.command)).await.err().map(|failure| failure.0);
                 let context = format!("{commit}, state {index} ({name}): {error:?}");
                 assert_eq!(error.is_some(), case.end == Some(Reverted), "{context}");
-                assert_eq!(server.events(), case.events, "{context}");
+                // Today's chart has other scripts. So the command ends a revert that has begun, and then tries its own manifests.
+                let events = server.events();
+                let has_tried_again = case.end == Some(Reverted) && events == [case.events; 2].join(", ");
+                assert!(events == case.events || has_tried_again, "{context}: {events}");
                 assert_eq!(last_status(&person).await, case.end, "{context}");
             });
         }

@@ -4,6 +4,7 @@ pub(crate) mod allow;
 pub(crate) mod change;
 mod debug;
 mod question;
+mod signals;
 pub(crate) mod status_text;
 pub(crate) mod text;
 mod watch;
@@ -14,7 +15,6 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 use rqchart_core::diagnostic::printable;
 use rqchart_live::{Cluster, Login, Options, Progress, Release};
-use tokio::signal;
 
 use crate::failure::Failure;
 use crate::flags::{ContextArgs, helm_variables};
@@ -22,6 +22,7 @@ use crate::verdict::Verdict;
 use crate::{report, runtime};
 
 pub(crate) use question::confirm;
+pub(crate) use signals::until_interrupted;
 
 /// The variable with the password for `--user`.
 const PASSWORD: &str = "RQLITE_PASSWORD";
@@ -188,21 +189,6 @@ pub(crate) async fn release_name(cluster: &Cluster, name: Option<&str>) -> Resul
         Some(name) => Ok(name.to_owned()),
         None => Ok(cluster.release(None).await?.name().to_owned()),
     }
-}
-
-/// Drops the work on Ctrl-C, or when a CI job is cancelled.
-pub(crate) async fn until_interrupted<T>(work: impl Future<Output = T>) -> Result<T, Failure> {
-    #[cfg(unix)]
-    let terminated = async { signal::unix::signal(signal::unix::SignalKind::terminate()).ok()?.recv().await };
-    #[cfg(not(unix))]
-    let terminated = std::future::pending::<Option<()>>();
-    tokio::select! {
-        biased; // the handlers must be there before the work begins
-        Ok(()) = signal::ctrl_c() => {}
-        Some(()) = terminated => {}
-        result = Box::pin(work) => return Ok(result),
-    }
-    Err(Failure::new("interrupted"))
 }
 
 fn login(name: &str) -> Result<Login, Failure> {

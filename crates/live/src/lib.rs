@@ -63,7 +63,7 @@ pub use k8s_openapi::jiff::Timestamp;
 pub use kube;
 
 pub use act::apply::{CurrentValues, StoreCheck};
-pub use act::backup::NewestCopy;
+pub use act::backup::{NewestCopy, SavedCopy};
 pub use act::delete::Deletion;
 pub use act::deploy::{Deployed, Proposal};
 pub use act::restore::Restore;
@@ -103,7 +103,7 @@ fn _futures_are_send(cluster: &Cluster, release: &Release, restore: &Restore, re
     check((release.back_up(file), release.run_backup_job(|_| {}), release.scheduled_copies(), release.prepare_shell()));
     check((release.prepare_restore(Source::File(file)), release.restore(restore, file)));
     check((release.prepare_recovery(None), release.prepare_rebuild(""), release.recover(recovery, file)));
-    check((release.run_sql(""), release.run_script("")));
+    check((release.save_scheduled_copy(None, file), release.run_sql(""), release.run_script("")));
     check(Registries::default().load_for(&rqchart::values::merge(&[])));
     check((release.prepare_node_loss(&[]), release.prepare_move(""), release.back_up_newest(file)));
 }

@@ -137,6 +137,11 @@ impl MockCluster {
                 self.members.remove(serde_json::from_slice::<Value>(body).ok()?["id"].as_str()?).into()
             }
             "/debug/vars" => json!({}),
+            // SQL that changes nothing still counts as a write.
+            "/db/load" if leader.is_some() && body == b"SELECT 1" => {
+                self.writes += 1;
+                json!({ "results": [{}] })
+            }
             "/boot" | "/db/load" if leader.is_some() && (path == "/db/load" || self.members.len() == 1) => {
                 self.write(body);
                 self.writes -= u64::from(path == "/boot"); // it bypasses the Raft log

@@ -479,7 +479,7 @@ tests:
             exp_annotations:
               summary: rqlite was not backed up
               description: >-
-                The last backup of rqdb in default has failed, or is too old.
+                The last backup of rqdb in default has failed or is too old, or its CronJob is gone.
               runbook_url: https://github.com/rqchart/rqchart/blob/main/docs/operations.md#rqlitebackupold
   - name: nothing changes, so that there is nothing to store
     interval: 4m
@@ -544,7 +544,7 @@ tests:
             exp_annotations:
               summary: rqlite was not backed up
               description: >-
-                The last backup of rqdb in default has failed, or is too old.
+                The last backup of rqdb in default has failed or is too old, or its CronJob is gone.
               runbook_url: https://github.com/rqchart/rqchart/blob/main/docs/operations.md#rqlitebackupold
   - name: a scheduled backup succeeds
     interval: 1m
@@ -568,5 +568,72 @@ tests:
             exp_annotations:
               summary: rqlite was not backed up
               description: >-
-                The last backup of rqdb in default has failed, or is too old.
+                The last backup of rqdb in default has failed or is too old, or its CronJob is gone.
               runbook_url: https://github.com/rqchart/rqchart/blob/main/docs/operations.md#rqlitebackupold
+  - name: the CronJob is suspended
+    interval: 4m
+    input_series:
+      - { series: 'kube_cronjob_created{namespace="default",cronjob="rqdb-backup"}', values: '0x500' }
+      - { series: 'kube_cronjob_status_last_successful_time{namespace="default",cronjob="rqdb-backup"}', values: '7200x500' }
+      - { series: 'kube_cronjob_spec_suspend{namespace="default",cronjob="rqdb-backup"}', values: '1x500' }
+    alert_rule_test:
+      - { alertname: RqliteBackupOld, eval_time: 25h, exp_alerts: [] }
+      - alertname: RqliteBackupOld
+        eval_time: 27h
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb, cronjob: rqdb-backup }
+            exp_annotations:
+              summary: rqlite was not backed up
+              description: >-
+                The last backup of rqdb in default has failed or is too old, or its CronJob is gone.
+              runbook_url: https://github.com/rqchart/rqchart/blob/main/docs/operations.md#rqlitebackupold
+  - name: the only CronJob is deleted
+    interval: 4m
+    input_series:
+      - { series: 'kube_cronjob_created{namespace="default",cronjob="rqdb-backup"}', values: '0x15' }
+      - { series: 'kube_statefulset_replicas{namespace="default",statefulset="rqdb"}', values: '3x100' }
+    alert_rule_test:
+      - { alertname: RqliteBackupOld, eval_time: 1h, exp_alerts: [] }
+      - alertname: RqliteBackupOld
+        eval_time: 2h
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb, cronjob: rqdb-backup }
+            exp_annotations:
+              summary: rqlite was not backed up
+              description: >-
+                The last backup of rqdb in default has failed or is too old, or its CronJob is gone.
+              runbook_url: https://github.com/rqchart/rqchart/blob/main/docs/operations.md#rqlitebackupold
+  - name: the CronJob was never created
+    interval: 4m
+    input_series:
+      - { series: 'kube_cronjob_created{namespace="other",cronjob="report"}', values: '0x100' }
+      - { series: 'kube_statefulset_replicas{namespace="default",statefulset="rqdb"}', values: '3x100' }
+    alert_rule_test:
+      - alertname: RqliteBackupOld
+        eval_time: 2h
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb, cronjob: rqdb-backup }
+            exp_annotations:
+              summary: rqlite was not backed up
+              description: >-
+                The last backup of rqdb in default has failed or is too old, or its CronJob is gone.
+              runbook_url: https://github.com/rqchart/rqchart/blob/main/docs/operations.md#rqlitebackupold
+  - name: kube-state-metrics ends
+    interval: 4m
+    input_series:
+      - { series: 'kube_cronjob_created{namespace="default",cronjob="rqdb-backup"}', values: '0x15' }
+      - { series: 'kube_statefulset_replicas{namespace="default",statefulset="rqdb"}', values: '3x15' }
+    alert_rule_test:
+      - { alertname: RqliteBackupOld, eval_time: 2h, exp_alerts: [] }
+  - name: kube-state-metrics watches no CronJobs
+    interval: 4m
+    input_series:
+      - { series: 'kube_statefulset_replicas{namespace="default",statefulset="rqdb"}', values: '3x100' }
+    alert_rule_test:
+      - { alertname: RqliteBackupOld, eval_time: 2h, exp_alerts: [] }
+  - name: kube-state-metrics watches other namespaces
+    interval: 4m
+    input_series:
+      - { series: 'kube_cronjob_created{namespace="other",cronjob="report"}', values: '0x100' }
+    alert_rule_test:
+      - { alertname: RqliteBackupOld, eval_time: 2h, exp_alerts: [] }

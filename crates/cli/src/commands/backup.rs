@@ -1,4 +1,4 @@
-//! `rqchart backup`: backs up a running database, or lists the scheduled backups.
+//! `rqchart backup`: backs up a running database, or works with the scheduled backups.
 
 use std::path::PathBuf;
 
@@ -19,7 +19,11 @@ pub(crate) struct BackupArgs {
     /// If no leader answers, or its database is damaged or outvoted, save the newest intact data of any pod, snapshot or volume. The command says which rows may be missing
     #[arg(long, conflicts_with_all = ["job", "list", "let_go"])]
     without_leader: bool,
-    /// Run the job of backup.scheduled now, and follow its log
+    /// Save this scheduled backup instead, decrypted and checked: a name from --list, RELEASE.NAMESPACE for the newest backup of
+    /// another release, or latest. The database needn't run
+    #[arg(long, value_name = "COPY", requires = "output", conflicts_with_all = ["without_leader", "job", "list", "let_go"])]
+    from_copy: Option<String>,
+    /// Run the job of backup.scheduled now, and follow its log. It leaves old backups to the next scheduled job
     #[arg(long, group = "task")]
     job: bool,
     /// List the backups of backup.scheduled
@@ -42,7 +46,10 @@ pub(crate) fn run(args: &BackupArgs) -> Result<Verdict, Failure> {
         }
         let release = cluster.release(args.cluster.release.as_deref()).await?;
         let result = if let Some(file) = &args.output {
-            let (content, source, gaps) = if args.without_leader {
+            let (content, source, gaps) = if let Some(copy) = args.from_copy.as_deref() {
+                let saved = release.save_scheduled_copy((copy != "latest").then_some(copy), file).await?;
+                (saved.content, format!(" It is the backup {}.", saved.name), Vec::new())
+            } else if args.without_leader {
                 let newest = release.back_up_newest(file).await?;
                 (newest.content, format!(" It comes from {}.", newest.pod), newest.gaps)
             } else {

@@ -12,7 +12,9 @@ use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("source").required(true))]
-#[command(after_help = "Clients can't connect during the restore. If the command is interrupted, run it again.")]
+#[command(
+    after_help = "Clients can't connect during the restore. If the command is interrupted, run it again. Until the backup is uploaded, you can give the restore up instead: rqchart status says how."
+)]
 pub(crate) struct RestoreArgs {
     /// SQLite file to restore; it may be compressed with gzip
     #[arg(long, value_name = "FILE", group = "source")]

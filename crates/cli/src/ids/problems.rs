@@ -204,7 +204,7 @@ pub(super) const ERRORS: &[Row] = &[
     (
         "unfinished-restore",
         "`rqchart restore` is running, or was interrupted. It notes that in annotations of the StatefulSet.",
-        "If it was interrupted, run it again.",
+        "If it was interrupted, run it again. If it has loaded nothing yet, you can give it up instead: `rqchart apply --reuse-values` brings all pods back, with the present data.",
     ),
     (
         "unfinished-recovery",

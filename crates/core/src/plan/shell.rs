@@ -85,7 +85,10 @@ impl Shell<'_> {
             Condition::RolledOut { set } => self.on_one("rollout status", set, timeout),
             Condition::Stable { pod } => self.stays_up(pod),
             Condition::Answers { cluster, service } => self.answers(cluster, service),
-            Condition::BackupFits { backup, bytes } => self.backup_fits(backup, (*bytes).into()),
+            Condition::BackupFits { backup, bytes } => {
+                let fits = self.backup_fits(backup, (*bytes).into());
+                format!("{fits} || ! echo 'the backup is too large for these commands: use rqchart apply'")
+            }
             Condition::DataFits { backup, bytes } => self.backup_fits(backup, *bytes),
             Condition::NoNewerRows { cluster, backup } => self.no_newer_rows(cluster, backup),
             Condition::WorkloadsReady { workloads } => self.wait_for_workloads(workloads, timeout),

@@ -198,7 +198,7 @@ pub struct Thresholds {
     /// `RqliteWalLarge`: how large SQLite's write-ahead log (WAL) may be.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "monitoring", "effect": "none", "unit": "bytes" }))]
     pub wal_size: Quantity,
-    /// `RqliteBackupOld`: how old the last automatic backup may be. Use more than its interval.
+    /// `RqliteBackupOld`: how old the last automatic backup may be, or the last one of a suspended schedule. Use more than the interval of automatic backups.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "monitoring", "effect": "none", "unit": "duration" }))]
     pub backup_age: Duration,
     /// `RqliteCdcBacklog`: how many batches of changes may wait to be sent.

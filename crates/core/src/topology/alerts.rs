@@ -134,12 +134,29 @@ impl Series<'_> {
         format!("{stored} + {unchanged} + {same} == 0 and {has_history}")
     }
 
-    /// The last scheduled backup has failed, or its job didn't start. The metrics are those of kube-state-metrics.
+    /// Selects a metric of kube-state-metrics about the CronJob for backups.
+    fn cron_job_metric(&self, name: &str) -> String {
+        format!(r#"kube_cronjob_{name}{{namespace="{}",cronjob="{}"}}"#, self.namespace, self.job)
+    }
+
+    /// The CronJob is gone, or it is suspended and its last backup is too old. It has no next time in both cases.
+    fn ended_schedule(&self) -> String {
+        let [suspended, succeeded, created] =
+            ["spec_suspend", "status_last_successful_time", "created"].map(|name| self.cron_job_metric(name));
+        let age = self.values.metrics.alerts.thresholds.backup_age.as_millis().div_ceil(1000);
+        let is_suspended = format!("time() - ({succeeded} or {created}) > {age} and {suspended} == 1");
+        // kube-state-metrics may be down, or may not watch this namespace, or CronJobs. This one may have been the only CronJob.
+        let sees_release =
+            format!(r#"kube_statefulset_replicas{{namespace="{}",statefulset="{}"}} > 0"#, self.namespace, self.set);
+        let sees_cron_jobs = format!("(count(kube_cronjob_created) or count_over_time({created}[30d]))");
+        format!("({is_suspended}) or (absent({created}) and on () {sees_release} and on () {sees_cron_jobs})")
+    }
+
+    /// The last scheduled backup has failed, or its job didn't start.
     fn missing_job(&self) -> String {
-        let metric =
-            |name: &str| format!(r#"kube_cronjob_{name}{{namespace="{}",cronjob="{}"}}"#, self.namespace, self.job);
         let [scheduled, succeeded, created, next] =
-            ["status_last_schedule_time", "status_last_successful_time", "created", "next_schedule_time"].map(metric);
+            ["status_last_schedule_time", "status_last_successful_time", "created", "next_schedule_time"]
+                .map(|name| self.cron_job_metric(name));
         let deadline = self.values.backup.scheduled.active_deadline_seconds.get();
         format!(
             "(({succeeded} or {created}) < {scheduled} and time() - {scheduled} > {deadline}) or time() - {next} > {deadline}"
@@ -322,12 +339,16 @@ impl Series<'_> {
             ),
             AlertName::RqliteBackupOld => {
                 let uploads = self.uploads.then(|| self.old_upload());
-                let job = self.values.backup.scheduled.schedule.as_ref().map(|_| self.missing_job());
+                let is_scheduled = self.values.backup.scheduled.schedule.is_some();
+                let job = is_scheduled.then(|| self.missing_job());
+                let schedule = (is_scheduled && !self.values.paused).then(|| self.ended_schedule());
                 warning(
-                    uploads.into_iter().chain(job).collect::<Vec<_>>().join(" or "),
+                    uploads.into_iter().chain(job).chain(schedule).collect::<Vec<_>>().join(" or "),
                     "10m",
                     "rqlite was not backed up",
-                    &format!("The last backup of {set} in {namespace} has failed, or is too old."),
+                    &format!(
+                        "The last backup of {set} in {namespace} has failed or is too old, or its CronJob is gone."
+                    ),
                 )
             }
             AlertName::RqliteCdcBacklog => warning(

@@ -11,6 +11,7 @@ mod facts;
 mod final_wait;
 mod first_backup;
 mod foreign_fields;
+mod given_up_restore;
 mod interruption;
 mod leftovers;
 mod preflight;
@@ -22,6 +23,7 @@ mod run;
 mod stranded_pods;
 mod takeover;
 
+use futures_util::FutureExt as _;
 use k8s_openapi::api::core::v1::Namespace;
 use serde_json::json;
 
@@ -120,7 +122,9 @@ impl Cluster {
         let stage = Box::pin(self.read_ahead(&change.desired)).await;
         let now = change.confirm(stage.plan_change(&change.desired, options).await?)?;
         drop(stage);
-        self.with_clients((&now.desired.release, options), now.loads_backup(), Box::pin(self.run_change(&now))).await
+        let run = Box::pin(self.run_change(&now));
+        let revision = self.with_clients((&now.desired.release, options), now.loads_backup(), run).await?;
+        self.end_given_up_restore(&now).boxed().await.map(|()| revision)
     }
 
     async fn run_change(&self, change: &Change) -> Result<Revision> {

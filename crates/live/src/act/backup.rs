@@ -2,6 +2,7 @@
 
 mod job;
 mod rescue;
+mod scheduled_copy;
 mod store_test;
 
 use std::path::Path;
@@ -19,6 +20,8 @@ use crate::observe::gather::LiveObservation;
 use crate::observe::integrity::Integrity;
 use crate::observe::observation::{Observation, SeenPod};
 use crate::options::Progress;
+
+pub use scheduled_copy::SavedCopy;
 
 /// How long a backup is tried again. That is enough for an election.
 const RETRIES: Duration = Duration::from_secs(15);

@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 use crate::connect::commands::Commands;
 use crate::error::Error;
 use crate::judge::outage::{self, Outage};
-use crate::observe::observation::{Backups, MAX_LAG, Observation, Phase, SeenPod};
+use crate::observe::observation::{Backups, MAX_LAG, Observation, Phase, SeenPod, SeenSet};
 
 /// Something that is wrong with a release.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -220,12 +220,31 @@ pub(crate) fn first_cause(seen: &Observation) -> Option<Problem> {
     pods::causes(seen).into_iter().find(|cause| cause.id != ProblemKind::PodPending)
 }
 
+fn unfinished_restore(seen: &Observation) -> Option<Problem> {
+    let scaled: Vec<_> = seen.sets.iter().filter(|set| set.replicas_before_restore.is_some()).collect();
+    let name = &scaled.first()?.name;
+    let message = if seen.has_begun_load() {
+        format!(
+            "a restore has begun to replace the data of {name}, and hasn't finished. Unless it still runs, start it again"
+        )
+    } else if seen.awaited_backup.is_some() {
+        format!("a restore has scaled {name} in, and hasn't finished. Unless it still runs, start it again")
+    } else {
+        // This also works if Helm or a GitOps tool manages the release.
+        let scale = |set: &&SeenSet| {
+            seen.commands.kubectl(&format!("scale statefulset/{} --replicas={}", set.name, set.usual_replicas()))
+        };
+        format!(
+            "a restore has scaled {name} in, and has loaded nothing yet. Unless it still runs, start it again. Or keep the present \
+             data, and give the restore up: apply the release's values, or run {}",
+            scaled.iter().map(scale).collect::<Vec<_>>().join(" && ")
+        )
+    };
+    Some(Problem::error(ProblemKind::UnfinishedRestore, message, seen.restore_command()))
+}
+
 fn unfinished_work(seen: &Observation) -> Vec<Problem> {
-    let restore = seen.sets.iter().find(|set| set.replicas_before_restore.is_some()).map(|set| {
-        let message =
-            format!("a restore has scaled {} in, and hasn't finished. Unless it still runs, start it again", set.name);
-        Problem::error(ProblemKind::UnfinishedRestore, message, seen.restore_command())
-    });
+    let restore = unfinished_restore(seen);
     let recovery = seen.sets.iter().find_map(|set| set.recovering.as_ref()).map(|pod| {
         let message = format!("the repair of {pod} hasn't finished. Unless it still runs, start it again");
         let flag =

@@ -1,13 +1,12 @@
 //! The state of a release at one time, as plain data.
 
 mod kube_node;
+mod restore_marks;
 mod stopped;
 
 use std::collections::BTreeSet;
 
 use k8s_openapi::jiff::Timestamp;
-use rqchart::Manifest;
-use rqchart::internal::views::ObjectExt as _;
 use serde::Serialize;
 
 use crate::connect::commands::Commands;
@@ -16,9 +15,10 @@ use crate::error::{Error, Result};
 use crate::observe::job_room::JobRoom;
 
 pub(crate) use kube_node::{Health, KubeNode, Reach};
+pub(crate) use restore_marks::{
+    REPLICAS_BEFORE_RESTORE, SCALED_IN_FROM, has_begun_load, replicas_before_restore, scaled_in_from,
+};
 
-/// The annotation of a StatefulSet that `restore` has scaled in. Its value is the number of replicas to return to.
-pub(crate) const REPLICAS_BEFORE_RESTORE: &str = "rqchart/replicas-before-restore";
 /// The annotation of the voters' StatefulSet while `recover` works. Its value is the pod that is being repaired.
 pub(crate) const RECOVERING: &str = "rqchart/recovering";
 /// The annotation of the voters' StatefulSet that names a pod whose rows have differed again right after its rebuild.
@@ -26,11 +26,6 @@ pub(crate) const DIFFERS_AGAIN: &str = "rqchart/differs-again";
 
 /// Pods are asked at slightly different times, so a small lag is normal while clients write.
 pub(crate) const MAX_LAG: u64 = 1000;
-
-/// Returns the number of replicas that a StatefulSet remembers for the end of a restore.
-pub(crate) fn replicas_before_restore(set: &Manifest) -> Option<u32> {
-    set.annotation(REPLICAS_BEFORE_RESTORE)?.parse().ok()
-}
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Observation {
@@ -70,9 +65,19 @@ pub(crate) struct SeenSet {
     pub(crate) has_claims: bool,
     /// Whether it has no pods because of the setting `paused`.
     pub(crate) is_paused: bool,
+    /// The number of replicas that an unfinished restore returns to.
     pub(crate) replicas_before_restore: Option<u32>,
+    /// Whether that restore may have loaded or deleted data.
+    pub(crate) has_begun_load: bool,
     pub(crate) recovering: Option<String>,
     pub(crate) differs_again: Option<String>,
+}
+
+impl SeenSet {
+    /// Returns the number of replicas that it has when no restore has scaled it in.
+    pub(crate) fn usual_replicas(&self) -> u32 {
+        self.replicas_before_restore.unwrap_or(self.replicas)
+    }
 }
 
 #[derive(Debug, Clone, Default)]
@@ -321,6 +326,10 @@ impl Observation {
     pub(crate) fn restore_command(&self) -> String {
         let file = || self.commands.rqchart("restore", "--from FILE");
         self.awaited_backup.as_ref().map_or_else(file, |name| self.commands.restore_copy(name))
+    }
+
+    pub(crate) fn has_begun_load(&self) -> bool {
+        self.sets.iter().any(|set| set.has_begun_load)
     }
 
     pub(crate) fn pod(&self, name: &str) -> Option<&SeenPod> {

@@ -32,6 +32,9 @@ pub struct Context {
     /// The names of the old StatefulSets whose rqlited is known to load no extensions of SQLite.
     #[doc(hidden)] // for rqchart
     pub sets_without_extensions: BTreeSet<String>,
+    /// The lowest memory limit of the new rqlite containers, in bytes.
+    #[doc(hidden)] // for rqchart
+    pub memory_limit: Option<u64>,
     /// Whether the plan is the second part of a change, with only the objects that wait for the database and the hooks.
     #[doc(hidden)] // for rqchart
     pub is_application: bool,

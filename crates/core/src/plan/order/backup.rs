@@ -1,12 +1,13 @@
 //! The steps that back up the data, and load it again.
 
+use crate::capacity::volume::largest_transaction;
 use crate::plan::draft::{Backup, Draft, Phase};
 use crate::plan::model::action::{Action, Condition};
 use crate::plan::model::state::Set;
 use crate::plan::shell::LOGIN;
 
-/// The largest backup that is loaded through the Raft log. Each member holds it in memory, and rqlite advises against more.
-const MAX_LOADED_MB: u32 = 100;
+/// The largest backup that is loaded through the Raft log, in bytes. rqlite advises against more.
+const MAX_LOAD: u32 = 100_000_000;
 
 pub(super) fn add_steps(draft: &mut Draft<'_>) {
     let Backup { source: Some(source), is_final, target } = draft.backup else { return };
@@ -41,11 +42,15 @@ fn load(draft: &mut Draft<'_>, source: &Set, target: &Set) {
     let backup = source.object();
     let is_single_node = target.replicas == Some(1) && draft.new.sets.iter().filter(|set| set.is_rqlite()).count() == 1;
     if !is_single_node && !draft.context.is_direct {
+        // The backup is one entry of the Raft log, as a transaction is.
+        let in_memory = draft.context.memory_limit.and_then(|limit| u32::try_from(largest_transaction(limit)).ok());
+        let bytes = in_memory.map_or(MAX_LOAD, |bytes| bytes.min(MAX_LOAD));
         let text = format!(
-            "Check that the backup has at most {MAX_LOADED_MB} MB. Only a release with one replica can load a larger one: \
-             set replicas to 1, and add the others afterwards"
+            "Check that the backup has at most {} MB, because each pod holds it in memory several times. For a larger one, use \
+             rqchart apply. If another tool manages the release, set replicas to 1, and add the other pods afterwards",
+            bytes / 1_000_000
         );
-        let fits = Condition::BackupFits { backup: backup.clone(), bytes: MAX_LOADED_MB * 1_000_000 };
+        let fits = Condition::BackupFits { backup: backup.clone(), bytes };
         draft.step(Phase::Backup, text, vec![fits.check()]);
     }
     let clusters = [target].into_iter().chain((!source.is_same(target)).then_some(source));

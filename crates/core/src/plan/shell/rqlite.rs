@@ -15,6 +15,9 @@ pub(in crate::plan) const LOGIN: &str = "RQLITE_LOGIN";
 const COUNT_ROWS: &str = "\"SELECT 'rows:'||hex(name)||':'||sum(ncell) n FROM dbstat JOIN sqlite_master USING(name) \
                           WHERE type='table' AND pagetype='leaf' GROUP BY name UNION ALL SELECT 'rows::0'\"";
 
+/// Changes nothing, but counts as a write. `.restore` with SQL can't be used, because it also sets `PRAGMA foreign_keys`.
+const WRITE_NOTHING: &str = "DROP VIEW IF EXISTS rqchart_nothing";
+
 /// A command that fails unless its input has this text. It passes on that line, and errors.
 fn expect(text: &str) -> String {
     format!(r#"awk "/ERR/; /{text}/ {{ print; ok = 1 }} END {{ exit ok != 1 }}""#)
@@ -137,11 +140,14 @@ impl Shell<'_> {
 
     pub(super) fn load(self, cluster: &Endpoint, backup: &ObjectRef, is_single_node: bool) -> Vec<String> {
         let file = self.file(backup, "");
-        let command = if is_single_node { ".boot" } else { ".restore" };
+        let send = |command| format!("echo {command} /tmp/copy | {} | {}", shell(cluster), expect("successfully"));
+        // `backup.automatic` uploads only after a write, and `.boot` is none.
+        let write = format!("echo {WRITE_NOTHING} | {} | {}", shell(cluster), expect("affected"));
+        let boot = || format!("{} && {write}", send(".boot"));
         // A connection that breaks looks like the end of the file, so the size comes first.
         let receive =
             r#"read -r size && trap "rm -f /tmp/copy" EXIT && cat >/tmp/copy && [ "$(wc -c </tmp/copy)" -eq "$size" ]"#;
-        let load = format!("{receive} && echo {command} /tmp/copy | {} | {}", shell(cluster), expect("successfully"));
+        let load = format!("{receive} && {}", if is_single_node { boot() } else { send(".restore") });
         let compare =
             compare("n[t] == 2 && c[t,1] == c[t,2]", "the cluster has other tables or row counts than the backup");
         vec![

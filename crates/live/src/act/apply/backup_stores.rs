@@ -114,7 +114,8 @@ fn scheduled_store(objects: &[Manifest]) -> Option<(&Manifest, Value)> {
         if let Some(claim) = backups.get("persistentVolumeClaim") {
             return Some((job, claim["claimName"].clone()));
         }
-        let (variables, account) = (variables(upload, |name| name != "KEEP"), &pod.spec()["serviceAccountName"]);
+        let (variables, account) =
+            (variables(upload, |name| !["KEEP", "JOB"].contains(&name)), &pod.spec()["serviceAccountName"]);
         Some((job, json!([variables, upload.json()["envFrom"], upload.image(), remote, account])))
     })
 }

@@ -47,7 +47,7 @@ impl Release {
         if has_run_commands || tokio::try_join!(may_exec("get"), may_exec("create")) == Ok((true, true)) {
             return 0;
         }
-        current.seen.sets.iter().map(|set| u64::from(set.replicas_before_restore.unwrap_or(set.replicas))).sum()
+        current.seen.sets.iter().map(|set| u64::from(set.usual_replicas())).sum()
     }
 
     /// Waits until a node has applied a log index, and returns the hash of all its rows if its pod can tell it.

@@ -2,15 +2,12 @@
 
 use std::path::Path;
 
-use serde_json::json;
-
 use super::Restore;
 use crate::connect::gate::Reason;
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use crate::judge::room;
 use crate::observe::content::Content;
-use crate::observe::observation::REPLICAS_BEFORE_RESTORE;
 
 impl Release {
     /// Returns what was saved. There is no file if the volume has no database.
@@ -25,8 +22,7 @@ impl Release {
         room::check_restore(&current.seen, restore.content.bytes, true)?;
         let saved = self.save_volume_unchecked(&volume, save_as).await?.unwrap_or_default();
         // Without this, `status` would call the empty database healthy after an interruption.
-        let unfinished = json!({ "metadata": { "annotations": { REPLICAS_BEFORE_RESTORE: "1" } } });
-        self.patch_set(&self.voters().name, &unfinished).await?;
+        self.record_load(&current.seen).await?;
         self.gate().set_reason(Reason::AwaitingData).await?;
         let folder = volume.set_data_aside().await?;
         self.options

@@ -2,14 +2,16 @@
 
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
 use rqchart_core::internal::largest_load;
 
 use super::Restore;
 use crate::act::clients::Position;
 use crate::connect::gate::Reason;
 use crate::connect::release::Release;
-use crate::error::{Error, Result};
+use crate::error::{Error, Result, permitted};
 use crate::observe::observation::Observation;
+use crate::observe::old_upload::Fate;
 
 /// How long a load is tried again. That is enough for an election.
 const RETRIES: Duration = Duration::from_secs(30);
@@ -26,8 +28,7 @@ impl Release {
         // After a failed load, a node may have the new rows without a snapshot of them. Pods that joined would get the old ones.
         let unfinished =
             |error: Error| error.and("Run this again, and don't scale the cluster out before it has succeeded");
-        let may_have_loaded =
-            self.options.retry_for(RETRIES, || self.observe()).await?.seen.sets[0].replicas_before_restore.is_some();
+        let may_have_loaded = self.options.retry_for(RETRIES, || self.observe()).await?.seen.has_begun_load();
         let prepare = async {
             if restore.scales_in {
                 self.leave_one_member().await?;
@@ -48,13 +49,7 @@ impl Release {
     pub(crate) async fn finish_load(&self, restore: &Restore, loaded: Option<Position>) -> Result<()> {
         let work = async {
             self.gate().set_reason(Reason::ReplacingData).await?;
-            let limit = loaded.map(|position| position.write_index);
-            if limit.is_some() && Some(self.position().await?.write_index) > limit {
-                self.options.step(
-                    "warning: writes may have been lost. Somebody else has written during the load, and a write from just \
-                     before it is neither in the database nor in a saved file",
-                );
-            }
+            let limit = self.account_for_writes(loaded).boxed().await?;
             self.scale_back().await?;
             self.options.step("Waiting for all pods");
             if let Some(pod) = &restore.broken_pod {
@@ -66,6 +61,39 @@ impl Release {
         };
         let advice = format!("The backup is loaded. This shows what is left to do: {}", self.commands().status());
         Box::pin(work).await.map_err(|error| error.and(&advice))
+    }
+
+    /// Warns of other writes since the load, and starts the automatic upload. Returns the last write index that the restore explains.
+    async fn account_for_writes(&self, loaded: Option<Position>) -> Result<Option<u64>> {
+        let limit = loaded.map(|position| position.write_index);
+        let now = self.position().await?;
+        let has_other_writes = limit.is_some_and(|limit| now.write_index > limit);
+        if has_other_writes {
+            self.options.step(
+                "warning: writes may have been lost. Somebody else has written during the load, and a write from just \
+                 before it is neither in the database nor in a saved file",
+            );
+        }
+        let has_written = self.options.retry_while_busy(RETRIES, || self.start_upload()).await?;
+        Ok(if has_written && !has_other_writes { limit.map(|_| now.last_index + 1) } else { limit })
+    }
+
+    /// Sends a write, because `backup.automatic` uploads only after one, and `/boot` is none. Returns whether it has written.
+    async fn start_upload(&self) -> Result<bool> {
+        let current = self.observe().await?;
+        let (leader, state) = current.leader()?;
+        // The first write of a new cluster overwrites the upload of its predecessor.
+        let old_uploads = if state.write_index == 0 { self.old_uploads(&current.seen).await } else { Vec::new() };
+        if let Some(upload) = old_uploads.iter().find(|upload| !matches!(upload.fate, Fate::Kept { .. })) {
+            self.options.step(&format!(
+                "warning: the backup isn't uploaded yet, because {} may be an earlier upload that wasn't kept. The first write \
+                 overwrites it. See {}",
+                upload.object,
+                self.commands().status()
+            ));
+            return Ok(false);
+        }
+        leader.write_nothing().await.map(|()| true)
     }
 
     /// Returns whether the load counts as a write. That of a single node bypasses the Raft log.
@@ -80,7 +108,15 @@ impl Release {
             ));
         }
         let path = if is_alone { "/boot" } else { "/db/load?redirect" };
-        let result = leader.connect().await?.load(path, restore.file.path(), &self.options).await;
+        // A load through the Raft log reaches all nodes or none, so it needs no record.
+        let record = async {
+            match is_alone {
+                true if restore.scales_in => self.record_load(&current.seen).await,
+                true => permitted(self.record_load(&current.seen).await).map(drop),
+                false => Ok(()),
+            }
+        };
+        let result = leader.connect().await?.load(path, restore.file.path(), &self.options, record.boxed()).await;
         if is_alone && result.as_ref().is_err_and(Error::is_busy) {
             // From a restart until the next write, `backup.automatic` copies the database at each interval. If a copy takes
             // longer than that, the snapshot at the end of a boot never gets its lock. The node has the backup's rows by now,

@@ -3,11 +3,14 @@
 //! The other pods must not run meanwhile: one that joined during the upload would never get the backup.
 
 use k8s_openapi::api::apps::v1::StatefulSet;
+use rqchart::internal::views::ObjectExt as _;
 use serde_json::json;
 
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
-use crate::observe::observation::{Observation, REPLICAS_BEFORE_RESTORE, replicas_before_restore};
+use crate::observe::observation::{
+    Observation, REPLICAS_BEFORE_RESTORE, SCALED_IN_FROM, has_begun_load, replicas_before_restore,
+};
 
 impl Release {
     /// Removes all other members, and scales their pods away. The StatefulSets remember their sizes.
@@ -26,8 +29,8 @@ impl Release {
         });
         // A removed pod restarts by itself after half a minute, and joins again. So until here, an interruption does no harm.
         for (index, set) in current.await?.seen.sets.iter().enumerate() {
-            let before = set.replicas_before_restore.unwrap_or(set.replicas).to_string();
-            let (annotations, replicas) = (json!({ REPLICAS_BEFORE_RESTORE: before }), u32::from(index == 0));
+            let annotations = json!({ SCALED_IN_FROM: set.usual_replicas().to_string() });
+            let replicas = u32::from(index == 0);
             let patch = json!({ "metadata": { "annotations": annotations }, "spec": { "replicas": replicas } });
             self.patch_set(&set.name, &patch).await?;
         }
@@ -49,14 +52,31 @@ impl Release {
         self.options.retry(is_alone).await
     }
 
-    /// Gives the StatefulSets the sizes that they remember, if any.
+    /// Records that the data is about to be replaced or deleted. The restore can't be given up afterwards.
+    pub(super) async fn record_load(&self, seen: &Observation) -> Result<()> {
+        for set in seen.sets.iter().filter(|set| !set.has_begun_load) {
+            let annotations =
+                json!({ REPLICAS_BEFORE_RESTORE: set.usual_replicas().to_string(), SCALED_IN_FROM: null });
+            let patch = json!({ "metadata": { "annotations": annotations } });
+            self.options.reconnect(|| self.patch_set(&set.name, &patch)).await?;
+        }
+        Ok(())
+    }
+
+    /// Gives the StatefulSets the sizes that they remember, if any, and removes the annotations of the restore.
     pub(super) async fn scale_back(&self) -> Result<()> {
         // The voters come last, so that their annotation stays until all is done.
         for set in self.sets.iter().rev() {
             let found = self.options.retry(|| self.api.get::<StatefulSet>(&set.name)).await?;
-            let Some(replicas) = found.as_ref().and_then(replicas_before_restore) else { continue };
-            self.options.step(&format!("Scaling {} back to {replicas}", set.name));
-            let patch = json!({ "metadata": { "annotations": { REPLICAS_BEFORE_RESTORE: null } }, "spec": { "replicas": replicas } });
+            let Some(found) = found.filter(|it| has_begun_load(it) || it.annotation(SCALED_IN_FROM).is_some()) else {
+                continue;
+            };
+            let annotations = json!({ REPLICAS_BEFORE_RESTORE: null, SCALED_IN_FROM: null });
+            let mut patch = json!({ "metadata": { "annotations": annotations } });
+            if let Some(replicas) = replicas_before_restore(&found).filter(|it| *it != found.as_set().replicas()) {
+                self.options.step(&format!("Scaling {} back to {replicas}", set.name));
+                patch["spec"]["replicas"] = replicas.into();
+            }
             self.options.retry(|| self.patch_set(&set.name, &patch)).await?;
         }
         Ok(())

@@ -7,7 +7,6 @@ use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::DeleteParams;
 use rqchart::internal::views::ObjectExt as _;
-use serde_json::json;
 
 use super::Restore;
 use crate::connect::gate::Reason;
@@ -17,7 +16,7 @@ use crate::connect::rqlite::Access;
 use crate::error::{Error, Result};
 use crate::observe::content::Content;
 use crate::observe::gather::{Depth, LiveObservation};
-use crate::observe::observation::{Observation, REPLICAS_BEFORE_RESTORE};
+use crate::observe::observation::Observation;
 
 /// How long a leader is waited for. That is enough for an election.
 const ELECTION: Duration = Duration::from_secs(15);
@@ -62,10 +61,7 @@ impl Release {
             Err(error) => return Err(error.and("No disk was deleted")),
         };
         // Without this, `status` would call the empty database healthy after an interruption.
-        let voters = &seen.sets[0];
-        let replicas = voters.replicas_before_restore.unwrap_or(voters.replicas).to_string();
-        let unfinished = json!({ "metadata": { "annotations": { REPLICAS_BEFORE_RESTORE: replicas } } });
-        self.patch_set(&voters.name, &unfinished).await?;
+        self.record_load(&seen).await?;
         self.gate().set_reason(Reason::AwaitingData).await?;
         self.options.step("Deleting all pods and their disks");
         self.delete_disks(&seen).await?;

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use futures_util::future::BoxFuture;
 use http_body_util::combinators::UnsyncBoxBody;
 use http_body_util::{BodyExt as _, Full, LengthLimitError, Limited, StreamBody};
 use hyper::body::{Bytes, Frame, Incoming};
@@ -92,7 +93,15 @@ impl<'a> Connection<'a> {
     }
 
     /// Replaces the database by a file. `path` is `/boot` or `/db/load`. The time limit holds for each pause, not for the upload.
-    pub(crate) async fn load(mut self, path: &str, file: &Path, options: &Options) -> Result<()> {
+    ///
+    /// `before_end` runs when the file is sent. rqlited changes nothing unless it succeeds.
+    pub(crate) async fn load(
+        mut self,
+        path: &str,
+        file: &Path,
+        options: &Options,
+        mut before_end: BoxFuture<'_, Result<()>>,
+    ) -> Result<()> {
         let (node, unreadable) = (self.node, |error| Error::file("read", file, error));
         let mut file = tokio::fs::File::open(file).await.map_err(unreadable)?;
         let (mut bytes, total) = (0, file.metadata().await.map_err(unreadable)?.len());
@@ -108,6 +117,9 @@ impl<'a> Connection<'a> {
             loop {
                 let mut part = Vec::with_capacity(1 << 20);
                 let count = file.read_buf(&mut part).await.map_err(unreadable)?;
+                if count == 0 {
+                    before_end.as_mut().await?;
+                }
                 let is_taken = timeout(options.timeout, parts.send(part)).await.map_err(|_| node.silent())?.is_ok();
                 if count == 0 || !is_taken {
                     sleep(options.timeout).await;

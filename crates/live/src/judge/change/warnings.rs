@@ -2,9 +2,11 @@
 
 use rqchart_core::plan::{ConsequenceKind, Plan};
 
+use super::during_repair::given_up_sets;
 use super::facts::Start;
 use super::{Request, backups};
 use crate::judge::problems::neighbours::foreign_address;
+use crate::observe::observation::scaled_in_from;
 use crate::observe::revision::RunKind;
 
 pub(super) fn about_managers(plan: &Plan) -> Vec<String> {
@@ -18,6 +20,10 @@ pub(super) fn about_release(request: &Request<'_>, kind: RunKind, awaits_backup:
     let opens_services = !awaits_backup && !options.keep_clients_away;
     if opens_services && let Some(reason) = facts.found.closed {
         warnings.push(backups::opening_warning(reason, &facts.commands));
+    }
+    if given_up_sets(&facts.found, kind).into_iter().any(|set| scaled_in_from(set).is_some()) && !awaits_backup {
+        warnings
+            .push("a restore was interrupted before its load. This gives it up, and keeps the present data".to_owned());
     }
     if facts.start == Some(Start::MovedVolumes) && !kind.works_during_outage() {
         let recover = facts.commands.rqchart("recover", "");

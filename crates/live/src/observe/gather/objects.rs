@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use crate::connect::kubernetes::ordinal;
 use crate::observe::observation::{
-    Claim, DIFFERS_AGAIN, Observation, Phase, RECOVERING, SeenPod, SeenSet, replicas_before_restore,
+    Claim, DIFFERS_AGAIN, Observation, Phase, RECOVERING, SeenPod, SeenSet, has_begun_load, replicas_before_restore,
 };
 use crate::observe::scheduler::{ZONE, has_lost_its_kubelet, has_reason};
 
@@ -35,6 +35,7 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
         has_claims: template.is_some(),
         is_paused: set.is_paused(),
         replicas_before_restore: replicas_before_restore(set),
+        has_begun_load: has_begun_load(set),
         recovering: set.annotation(RECOVERING).map(str::to_owned),
         differs_again: set.annotation(DIFFERS_AGAIN).map(str::to_owned),
     });

@@ -2,9 +2,11 @@
 # Reaches the scheduled backups from a container of the backup job.
 # `list` prints how the names of this release's backups begin, and then SIZE;NAME for the whole backups of all releases.
 # `read NAME` prints a backup, and `keep NAME` protects it and the older ones from the job.
-# The list also has held;NAME for each backup that rotate.sh holds. `let-go NAME` ends that.
+# The list also has held;NAME for each backup that rotate.sh holds. `let-go NAME` ends that, and lets any job delete it.
 set -eu
 time='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z'
+# Older scripts would leave this marker behind.
+knows_free() { grep -qF .rqchart-free "${0%/*}/rotate.sh"; }
 if [ -n "${FOLDER-}" ]; then
   if grep -qF /store.sh "${0%/*}/upload.sh"; then
     . "${0%/*}/store.sh"
@@ -29,7 +31,10 @@ if [ -n "${FOLDER-}" ]; then
     rclone cat --retries 1 --low-level-retries 2 ":crypt:${2%.bin}"
     ;;
   read:*) rclone cat "$FOLDER/$2" ;;
-  let-go:*) rclone deletefile "$FOLDER/$2.rqchart-hold" ;;
+  let-go:*)
+    ! knows_free || echo 'Any backup job may delete this copy.' | rclone rcat "$FOLDER/$2.rqchart-free"
+    rclone deletefile "$FOLDER/$2.rqchart-hold"
+    ;;
   keep:*) echo 'The backup job keeps this copy and the older ones.' | rclone rcat "$FOLDER/$2.rqchart-keep" ;;
   esac
 else
@@ -44,7 +49,7 @@ else
     done
     ;;
   read) cat "./$2" ;;
-  let-go) rm "./$2.rqchart-hold" ;;
+  let-go) if knows_free; then mv "./$2.rqchart-hold" "./$2.rqchart-free"; else rm "./$2.rqchart-hold"; fi ;;
   keep) : >"./$2.rqchart-keep" && sync ;;
   esac
 fi

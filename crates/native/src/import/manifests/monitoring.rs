@@ -69,8 +69,7 @@ fn read_alerts(draft: &mut Draft, source: Source<'_>, rules: &Value) {
         let value = if setting == "walSize" { quantity(limit) } else { limit.parse::<i64>().ok().into() };
         draft.set(&format!("metrics.alerts.thresholds.{setting}"), value);
     }
-    let age = expression("RqliteBackupOld").and_then(|text| text.split_once(" offset ")?.1.split(')').next());
-    draft.set("metrics.alerts.thresholds.backupAge", age.map(from_prometheus));
+    draft.set("metrics.alerts.thresholds.backupAge", expression("RqliteBackupOld").and_then(backup_age));
     if let Some(first) = own.first() {
         let mut labels = first["labels"].clone();
         if own.iter().any(|rule| rule["labels"]["severity"] != labels["severity"]) {
@@ -84,6 +83,15 @@ fn read_alerts(draft: &mut Draft, source: Source<'_>, rules: &Value) {
         let url = first["annotations"]["runbook_url"].as_str().and_then(|url| url.rsplit_once('#')).map(|(url, _)| url);
         draft.copy("metrics.alerts", &json!({ "alertLabels": labels, "runbookUrl": url }), "alertLabels runbookUrl");
     }
+}
+
+/// Reads the setting from the part about automatic backups, or else from the part about a suspended CronJob.
+fn backup_age(expression: &str) -> Option<String> {
+    if let Some((_, rest)) = expression.split_once(" offset ") {
+        return rest.split(')').next().map(from_prometheus);
+    }
+    let (_, seconds) = expression.split_once(" and kube_cronjob_spec_suspend")?.0.rsplit_once("> ")?;
+    Some(from_prometheus(&format!("{seconds}s")))
 }
 
 /// The numbers of Prometheus can have more digits than those of a setting.

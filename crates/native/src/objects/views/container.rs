@@ -99,6 +99,10 @@ impl<'a> VariableView<'a> {
         self.0["value"].as_str()
     }
 
+    pub fn field_path(self) -> Option<&'a str> {
+        self.0["valueFrom"]["fieldRef"]["fieldPath"].as_str()
+    }
+
     pub fn secret_key_ref(self) -> &'a Value {
         &self.0["valueFrom"]["secretKeyRef"]
     }

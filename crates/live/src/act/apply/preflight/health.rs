@@ -81,7 +81,7 @@ fn is_of_database(change: &Change, pod: &str) -> bool {
 
 /// Checks that the cluster is healthy. Only the pods that stay count.
 pub(in crate::act::apply) fn check_members(seen: &Observation, new: &[Manifest]) -> Result<()> {
-    if seen.sets.iter().any(|set| set.replicas_before_restore.is_some() || set.recovering.is_some()) {
+    if seen.has_begun_load() || seen.sets.iter().any(|set| set.recovering.is_some()) {
         return Err(Error::refused("a restore or a recovery hasn't finished"));
     }
     let stays = |pod: &SeenPod| {

@@ -44,7 +44,9 @@ impl Attempt<'_> {
             return None;
         }
         let before = self.earlier.last().map(|last| last.application.applied.clone()).unwrap_or_default();
-        let is_changed = before.checksum != self.revision.application.wanted_checksum();
+        let record = &self.revision.application;
+        // A newer rqchart renders other scripts, so it continues an interrupted run in a revision of its own.
+        let is_changed = before.checksum != record.wanted_checksum() || record.continues.is_some();
         // As in Helm, the application of a failed run is no state to go back to.
         let is_better = |it: &&Revision| {
             is_changed && it.copied_from.is_none() && it.application.applied.checksum != before.checksum

@@ -4,11 +4,12 @@ pub(super) mod store;
 
 use rqchart_core::internal::{DAY, longest_gap};
 use rqchart_core::plan::ConsequenceKind::FewerBackups;
+use serde_json::Value;
 
 use super::sets::helper;
 use super::{Effect, Field, flags, harmless_if};
 use crate::Manifest;
-use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView, VariableView};
 use crate::uploads::UploadConfig;
 
 fn fewer(message: impl Into<String>) -> Effect {
@@ -95,6 +96,12 @@ pub(super) fn schedule(field: &Field<'_>) -> Effect {
 
 pub(super) fn keeps_more(field: &Field<'_>) -> Effect {
     kept([field.old_text(), field.new_text()])
+}
+
+/// The job reads its own name to see whether a person has started it.
+pub(super) fn job_name(field: &Field<'_>) -> Effect {
+    let is_own_name = |variable: &&Value| VariableView(variable).field_path() == Some("metadata.labels['job-name']");
+    harmless_if(backup_container(field.manifest).is_some() && field.old.iter().chain(&field.new).all(is_own_name))
 }
 
 fn kept(counts: [Option<&str>; 2]) -> Effect {

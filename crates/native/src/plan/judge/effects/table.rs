@@ -177,6 +177,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("CronJob", "spec startingDeadlineSeconds", By(backups::later_deadline)),
     ("CronJob", "spec jobTemplate spec activeDeadlineSeconds", By(backups::later_deadline)),
     ("CronJob", "container env [KEEP] value", By(backups::keeps_more)),
+    ("CronJob", "container env [JOB]", By(backups::job_name)),
     ("CronJob", "container env [FOLDER]|[RCLONE_S3_*|[RCLONE_CONFIG_STORE_*|[AWS_*", By(backups::store::bucket)),
     ("CronJob", "container env [ENCRYPTION_KEY]", By(backups::store::key)),
     ("Job", "pod", By(backups::binder)),

@@ -1,0 +1,166 @@
+//! After a person's mistake: rows come back from a backup, the wrong restore is given up, and the backups stay true.
+
+use std::fs;
+
+use rqchart_tests::drill::Outcome;
+use rqchart_tests::manual::documented;
+use rqchart_tests::workload::checks::require;
+use rustix::process::Signal;
+use serde_json::json;
+
+use crate::data::make_copy;
+use crate::release::Release;
+use crate::stores::serve_s3;
+
+pub const SHOP: &str = "{rqlite: {foreignKeys: true}, backup: {scheduled: {schedule: '0 0 29 2 *', keep: 1}}}";
+
+const SCHEMA: &str = "
+CREATE TABLE orders (id INTEGER PRIMARY KEY, customer INTEGER, note TEXT, scan BLOB, total REAL);
+CREATE TABLE items (id INTEGER PRIMARY KEY AUTOINCREMENT, order_id REFERENCES orders ON DELETE CASCADE, name TEXT);
+CREATE INDEX by_order ON items (order_id);
+CREATE TABLE bills (order_id);
+CREATE TRIGGER bill_order AFTER INSERT ON orders BEGIN INSERT INTO bills VALUES (new.id); END;
+INSERT INTO orders VALUES (1, 7, 'it''s; datetime(''now'')' || char(10) || 'é', x'00ff27', 0.1), (2, 7, NULL, x'', 1e300), (3, 8, '', NULL, 3);
+INSERT INTO items (order_id, name) VALUES (1, 'a'), (2, 'b'), (3, 'c');
+";
+
+/// Runs the commands of "Undo a mistake" as they are printed.
+pub fn undo(release: &Release) -> Outcome {
+    let blocks = documented("backups.md", "## Undo a mistake", "sh");
+    let [fetch, deleted, updated, dropped] = &blocks[..] else { panic!("the section has {} blocks", blocks.len()) };
+    fs::write(release.path("schema.sql"), SCHEMA)?;
+    release.ok("rqchart shell -f schema.sql; rqchart backup --job")?;
+    let good = release.ok("rqchart backup --list 2>/dev/null | grep -o '^rqdb[^ ]*'")?;
+    release.execute("DELETE FROM orders WHERE customer = 7")?;
+    release.execute("INSERT INTO orders (id, customer) VALUES (4, 9)")?;
+    // A worried person runs the job again, in both ways.
+    release.expect("rqchart backup --job", 0, &[&format!("the next scheduled job will delete {good}")])?;
+    release.ok("kubectl create job again --from cronjob/rqdb-backup; kubectl wait job/again --for condition=complete --timeout 3m")?;
+    release.expect(&fetch.replace("NAME", good.trim()), 0, &["old.sqlite is good", "\n2\n"])?;
+
+    // A newer row has taken a key.
+    release.execute("INSERT INTO orders (id, customer) VALUES (2, 10)")?;
+    release.expect(deleted, 1, &["UNIQUE constraint failed"])?;
+    release.execute("DELETE FROM orders WHERE id = 2")?;
+    release.ok(deleted)?;
+    expect_old_rows(release)?;
+    release.execute("UPDATE orders SET note = 'wrong' WHERE customer = 7")?;
+    release.ok(updated)?;
+    expect_old_rows(release)?;
+    release.execute("DROP TABLE items")?;
+    release.ok(dropped)?;
+    expect_old_rows(release)?;
+
+    let trial = documented("backups.md", "### See whether backups work", "sh");
+    release.expect(&trial[0], 0, &["Restored", "\n2\n"])?;
+    release.ok("kubectl scale statefulset rqdb --replicas 0; kubectl wait pod/rqdb-0 --for delete --timeout 3m")?;
+    release.expect("rqchart backup rqdb --from-copy latest -o down.sqlite", 0, &["is good"])?;
+    release.expect("rqchart backup rqdb --from-copy latest -o down.sqlite", 2, &["exists already"])?;
+    release.ok(r#"kubectl scale statefulset rqdb --replicas 3; kubectl patch cronjob rqdb-backup -p '{"spec": {"suspend": true}}'"#)?;
+    release.wait_until_healthy()?;
+    release.expect("rqchart backup --job", 0, &[&format!("removed {good}")]).map(drop)
+}
+
+/// Checks that the rows and the schema of `old.sqlite` are back, that the newer order has stayed, and that nothing was billed twice.
+fn expect_old_rows(release: &Release) -> Outcome {
+    let missing = ["orders", "items", "(SELECT sql FROM DB.sqlite_master)"].map(|table| {
+        let [old, now] = ["main", "now"]
+            .map(|name| if table.contains("DB") { table.replace("DB", name) } else { format!("{name}.{table}") });
+        format!("(SELECT count(*) FROM (SELECT * FROM {old} EXCEPT SELECT * FROM {now}))")
+    });
+    let query =
+        format!("SELECT {}, (SELECT count(*) FROM now.orders), (SELECT count(*) FROM now.bills)", missing.join(" + "));
+    let compare = format!(r#"sqlite3 old.sqlite "ATTACH 'now.sqlite' AS now; {query}""#);
+    release.expect(&format!("rm -f now.sqlite*; rqchart backup -o now.sqlite; {compare}"), 0, &["\n0|4|5\n"]).map(drop)
+}
+
+/// Lets the release upload its database every two seconds.
+fn start_uploads(release: &Release) -> Outcome {
+    let backup =
+        json!({ "backup": { "automatic": { "s3": serve_s3(release)?, "interval": "2s", "compress": false } } });
+    fs::write(release.path("backup.yaml"), backup.to_string())?;
+    release.ok("rqchart apply rqdb -f values.yaml -f backup.yaml --yes").map(drop)
+}
+
+fn expect_upload(release: &Release, rows: u64) -> Outcome {
+    let fetch = "rm -f upload.sqlite*; kubectl exec store -- cat /store/copies/db.sqlite >upload.sqlite";
+    let count = r#"sqlite3 upload.sqlite "SELECT 'rows=' || count(*) || '.' FROM t""#;
+    release.wait_for(&format!("{fetch}; {count}"), 0, &[&format!("rows={rows}.")])
+}
+
+/// Interrupts a restore at each step. Then gives it up if that is possible and `gives_up` says so, or repeats it.
+pub fn interrupt_each_step(release: &Release, signal: Signal, gives_up: bool) -> Outcome {
+    start_uploads(release)?;
+    let mut before = 1000;
+    for (step, rows) in
+        ["Closing", "Saving", "Making", "Loading", "Scaling", "Waiting"].into_iter().zip((2000..).step_by(10))
+    {
+        make_copy(release, &format!("{step}.sqlite"), rows)?;
+        let restore = format!("restore --from {step}.sqlite --yes");
+        release.signal_at(&restore, step, signal)?;
+        let status = release.run("rqchart status").1;
+        require(status.contains("[clients-locked-out]") == (signal == Signal::KILL), || format!("{step}: {status}"))?;
+        // Clients can write again, also to the only voter.
+        let write = format!("rqchart shell -c \"INSERT INTO t VALUES (-{rows}, 'later')\"");
+        release.wait_for(&write.replace("INSERT", "INSERT OR IGNORE"), 0, &[])?;
+        let has_begun = status.contains("has begun to replace");
+        let has_loaded = ["Scaling", "Waiting"].contains(&step);
+        require(!has_begun || has_loaded || step == "Loading", || format!("{step}: {status}"))?;
+        if has_begun {
+            release.expect("rqchart apply rqdb --reuse-values --yes", 1, &["hasn't finished"])?;
+        }
+        if gives_up && !has_begun {
+            // A removed member needs a moment until it has joined again.
+            release.wait_for("rqchart apply rqdb --reuse-values --yes", 0, &[])?;
+            before = if has_loaded { rows } else { before } + 1;
+        } else {
+            release.ok(&format!("rqchart {restore} --save-as before-{step}.sqlite"))?;
+            release
+                .ok(&format!("sqlite3 before-{step}.sqlite 'SELECT content FROM t WHERE id = -{rows}' | grep later"))?;
+            before = rows;
+        }
+        release.wait_for("rqchart status", 0, &["is healthy", "of 3 voters"])?;
+        release.expect_rows(&[before])?;
+        expect_upload(release, before)?;
+        release.ok("! kubectl get statefulsets -o yaml | grep -e scaled-in-from -e replicas-before-restore")?;
+    }
+    Ok(())
+}
+
+/// The restore is interrupted while the cluster has one pod. The readers have an autoscaler, so no manifest has their count.
+pub fn give_up_with_readers(release: &Release) -> Outcome {
+    release.ok("rqchart apply rqdb -f values.yaml --yes")?;
+    make_copy(release, "wrong.sqlite", 5000)?;
+    let wait = "kubectl wait statefulset/rqdb-readers --for=jsonpath={.spec.replicas}=0 --timeout=2m";
+    release.ok(&format!("rqchart restore --from wrong.sqlite --yes & {wait}; kill $!; wait"))?;
+    release.expect("rqchart status", 1, &["has loaded nothing yet", "--replicas=3"])?;
+    release.wait_for(
+        "rqchart apply rqdb --reuse-values --yes",
+        0,
+        &["This gives it up", "Scaling rqdb-readers back to 2"],
+    )?;
+    release.expect("rqchart status", 0, &["of 3 voters", "rqdb-readers-1"])?;
+    release.expect_rows(&[1000])?;
+    // An earlier version of rqchart doesn't say whether it has loaded.
+    release.ok("kubectl annotate statefulset rqdb rqchart/replicas-before-restore=3")?;
+    release.expect("rqchart apply rqdb --reuse-values --set revision=a --yes", 1, &["hasn't finished"]).map(drop)
+}
+
+/// Loads a backup in each way that bypasses the Raft log.
+pub fn uploads_follow_each_load(release: &Release) -> Outcome {
+    start_uploads(release)?;
+    make_copy(release, "a.sqlite", 11)?;
+    let restore = "nohup rqchart restore --from a.sqlite --yes >log 2>&1 &";
+    release.ok(&format!("{restore} until grep -q Closing log; do sleep 0.1; done; kill -HUP $!; wait $!"))?;
+    expect_upload(release, 11)?;
+
+    // Each of these changes empties the only pod, and loads its backup again.
+    let forget = "kubectl exec store -- rm /store/copies/db.sqlite; sleep 2";
+    let files = "-f values.yaml -f backup.yaml --set storage.ephemeral=true";
+    release.ok(&format!("{forget}; rqchart apply rqdb {files} --yes --allow becomes-ephemeral,data-lost"))?;
+    expect_upload(release, 11)?;
+    release.ok(&format!("rqchart template rqdb -n $NAMESPACE {files} --set revision=a >new.yaml"))?;
+    release.ok("rqchart plan --from-cluster new.yaml -r rqdb -n $NAMESPACE -o script --fail-on never >plan.sh")?;
+    release.ok(&format!("grep -F .boot plan.sh; {forget}; sh plan.sh --yes"))?;
+    expect_upload(release, 11)
+}
