@@ -102,7 +102,10 @@ pub fn volumes_grow_during_a_repair(release: &Release) -> Outcome {
     };
     let restore = "restore --from big.sqlite --yes";
     release.kill_at(restore, "Loading")?;
-    release.ok("kubectl delete lease --all")?;
+    // As if the kill had come a moment later, when the load has begun.
+    release.ok(
+        "kubectl annotate --overwrite statefulset rqdb rqchart/replicas-before-restore=3; kubectl delete lease --all",
+    )?;
     fill("first")?;
     apply_as_advised(release, &release.expect(&format!("rqchart {restore}"), 2, &["this backup needs"])?, "Enlarge")?;
     release.expect("kubectl get statefulset rqdb", 0, &["1/1"])?;

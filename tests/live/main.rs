@@ -165,6 +165,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("undo-kill", "{}", |it| mistakes::interrupt_each_step(it, Signal::KILL, true))),
     ("open", ("undo-kill-again", "{}", |it| mistakes::interrupt_each_step(it, Signal::KILL, false))),
     ("open", ("undo-readers", AUTOSCALED_READERS, mistakes::give_up_with_readers)),
+    ("open", ("staged-wal", "{replicas: 1}", mistakes::staged_wal)),
     ("open", ("undo-uploads", "{replicas: 1}", mistakes::uploads_follow_each_load)),
     ("open", ("before-load", "{replicas: 1}", connection::failure_before_a_load)),
     ("open", ("slow", "{}", connection::slow_restore)),

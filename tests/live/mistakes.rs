@@ -164,3 +164,24 @@ pub fn uploads_follow_each_load(release: &Release) -> Outcome {
     release.ok(&format!("grep -F .boot plan.sh; {forget}; sh plan.sh --yes"))?;
     expect_upload(release, 11)
 }
+
+/// A backup right after a change of the members leaves a WAL behind, which must not reach a snapshot of the restored database.
+pub fn staged_wal(release: &Release) -> Outcome {
+    let staged = "kubectl exec rqdb-0 -- find /rqlite/file/data -path '*/wal-staging/*.wal' | wc -l";
+    for (rows, replicas) in [(20, 2), (2000, 3)] {
+        release.execute("UPDATE t SET content = 0")?;
+        release.ok(&format!("rqchart backup -o before-{rows}.sqlite"))?; // the first snapshot is a full one, without a WAL
+        release.execute("UPDATE t SET content = id + 1")?;
+        release.ok(&format!(
+            "kubectl scale statefulset rqdb --replicas {replicas}; kubectl rollout status statefulset rqdb"
+        ))?;
+        let snapshot = "kubectl exec rqdb-0 -- wget -qO /dev/null http://127.0.0.1:4001/db/backup";
+        release.ok(&format!("{snapshot}; test $({staged}) = 1"))?;
+        make_copy(release, &format!("{rows}.sqlite"), rows)?;
+        release.ok(&format!(
+            "rqchart restore --from {rows}.sqlite --yes >log 2>&1; test $({staged}) = 0; ! grep warning log"
+        ))?;
+        release.expect_rows(&[rows])?;
+    }
+    release.expect("rqchart status --rows", 0, &["is healthy"]).map(drop)
+}

@@ -138,7 +138,7 @@ impl MockCluster {
             }
             "/debug/vars" => json!({}),
             // SQL that changes nothing still counts as a write.
-            "/db/load" if leader.is_some() && body == b"SELECT 1" => {
+            "/db/load" if leader.is_some() && !body.starts_with(b"SQLite format") => {
                 self.writes += 1;
                 json!({ "results": [{}] })
             }

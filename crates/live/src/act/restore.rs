@@ -4,6 +4,7 @@ mod compare;
 mod damaged;
 mod load;
 mod single;
+mod staged_wals;
 mod start_over;
 
 use std::path::{Path, PathBuf};

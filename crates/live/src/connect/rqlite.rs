@@ -126,7 +126,12 @@ impl Node {
 
     /// Sends a statement that changes nothing, but counts as a write. It needs only the permission to load.
     pub(crate) async fn write_nothing(&self) -> Result<()> {
-        self.connect().await?.ask(Method::POST, "/db/load", "load", "SELECT 1".to_owned()).await.map(drop)
+        self.load_sql("SELECT 1").await
+    }
+
+    /// Sends statements as one write, with the permission to load. It doesn't report their errors.
+    pub(crate) async fn load_sql(&self, sql: &str) -> Result<()> {
+        self.connect().await?.ask(Method::POST, "/db/load", "load", sql.to_owned()).await.map(drop)
     }
 
     /// Transfers the leadership to a certain voter, or to any other.

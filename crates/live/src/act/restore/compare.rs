@@ -100,7 +100,7 @@ impl Release {
 }
 
 /// Returns the state of a node that has applied a log index.
-async fn state_after(node: &Node, index: u64) -> Result<NodeState> {
+pub(super) async fn state_after(node: &Node, index: u64) -> Result<NodeState> {
     let state = node.state().await?;
     if state.database_index.max(state.snapshot_index) < index {
         return Err(Error::failed(format!("{} hasn't caught up", node.pod)));

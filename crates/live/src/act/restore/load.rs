@@ -14,7 +14,7 @@ use crate::observe::observation::Observation;
 use crate::observe::old_upload::Fate;
 
 /// How long a load is tried again. That is enough for an election.
-const RETRIES: Duration = Duration::from_secs(30);
+pub(super) const RETRIES: Duration = Duration::from_secs(30);
 
 impl Release {
     /// Replaces the leader's database. Afterwards, the caller must call [`finish_load`](Self::finish_load) with the result.
@@ -33,7 +33,9 @@ impl Release {
             if restore.scales_in {
                 self.leave_one_member().await?;
             }
-            last_check.await
+            let mut position = last_check.await?;
+            position.last_index += self.store_staged_wals().boxed().await?;
+            Ok(position)
         };
         let mut position = match Box::pin(prepare).await {
             Ok(position) => position,
