@@ -12,6 +12,7 @@ mod feature_pairs;
 mod gateway_api;
 mod generated;
 mod golden;
+mod groups;
 mod hostile;
 mod imported;
 mod monitoring;

@@ -70,7 +70,7 @@ const STEPS: &[(&str, &str, &[&str])] = &[
         "tls: {node: {issuer: {name: b}}}",
         &[
             "--replicas=0",
-            r#"kubectl patch -n default certificate/shop-node-tls --type=merge -p '{"spec":{"issuerRef":{"name":"b"}}}'"#,
+            r#"kubectl patch -n default certificate.cert-manager.io/shop-node-tls --type=merge -p '{"spec":{"issuerRef":{"name":"b"}}}'"#,
             "kubectl wait -n default secret/shop-node-tls",
             "kubectl apply",
         ],

@@ -8,6 +8,7 @@ pub use crate::capacity::volume::{
 };
 pub use crate::diagnostic::hide::hide_texts;
 pub use crate::plan::model::field::{ChangedField, ClaimField, PodField};
+pub use crate::plan::model::identity::GroupKind;
 pub use crate::plan::model::role::ObjectRole;
 pub use crate::plan::order::application::{ApplicationSteps, PlannedHook, PlannedHooks};
 pub use crate::plan::order::handover::Handover;

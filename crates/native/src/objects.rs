@@ -18,8 +18,9 @@ mod yaml;
 
 use std::collections::HashMap;
 
+use rqchart_core::internal::GroupKind;
 use rqchart_core::kinds;
-use rqchart_core::plan::ObjectRef;
+use rqchart_core::plan::{ObjectChange, ObjectRef};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
@@ -131,7 +132,7 @@ impl Manifest {
 
     /// Returns a pod itself, or the pod template of a workload of any kind. Null for other objects.
     pub(crate) fn pod(&self) -> &Value {
-        let other = if self.kind == "Pod" { &self.object } else { &self.object["spec"]["template"] };
+        let other = if self.is_kind("Pod") { &self.object } else { &self.object["spec"]["template"] };
         self.pod_template().unwrap_or(other)
     }
 
@@ -148,7 +149,7 @@ impl Manifest {
     /// Returns whether it is the Job that binds the PVC of scheduled backups.
     #[doc(hidden)] // for rqchart-live and the program
     pub fn is_binder(&self) -> bool {
-        self.kind == "Job" && self.label(BINDER_LABEL).is_some()
+        self.is_kind("Job") && self.label(BINDER_LABEL).is_some()
     }
 
     /// Returns whether its label says that rqchart has rendered it. Helm overwrites that label.
@@ -179,14 +180,47 @@ impl Manifest {
     /// Returns its kind, namespace and name.
     #[doc(hidden)] // for rqchart-live
     pub fn reference(&self) -> ObjectRef {
-        ObjectRef::new(&self.kind, self.namespace.as_deref(), &self.name)
+        let mut reference = ObjectRef::new(&self.kind, self.namespace.as_deref(), &self.name);
+        reference.group = self.group_kind().group.map(str::to_owned);
+        reference
+    }
+
+    /// Returns its kind with its API group.
+    #[doc(hidden)] // for rqchart-live and the program
+    pub fn group_kind(&self) -> GroupKind<'_> {
+        GroupKind::new(self.api_group(), &self.kind)
+    }
+
+    /// Returns its kind, or an empty text if that only shares its name with one that rqchart knows. Rules ask this, and not `kind`.
+    #[doc(hidden)] // for rqchart-live and the program
+    pub fn known_kind(&self) -> &str {
+        self.group_kind().known()
+    }
+
+    /// Returns whether it has a kind that rqchart knows.
+    #[doc(hidden)] // for rqchart-live and the program
+    pub fn is_kind(&self, kind: &str) -> bool {
+        self.kind == kind && self.known_kind() == kind
+    }
+
+    /// Returns whether a change is about it.
+    #[doc(hidden)] // for rqchart-live
+    pub fn is_changed_by(&self, change: &ObjectChange) -> bool {
+        self.has_identity(change.group_kind(), change.namespace.as_deref(), &change.name)
+    }
+
+    /// A missing namespace is that of the release.
+    fn has_identity(&self, kind: GroupKind<'_>, namespace: Option<&str>, name: &str) -> bool {
+        self.name == name
+            && self.kind == kind.name
+            && self.group_kind().is(kind)
+            && self.namespace.as_deref().zip(namespace).is_none_or(|(one, other)| one == other)
     }
 
     /// Returns whether a reference names it. A missing namespace is that of the release.
     #[doc(hidden)] // for rqchart-live
     pub fn is_named_by(&self, reference: &ObjectRef) -> bool {
-        (&self.kind, &self.name) == (&reference.kind, &reference.name)
-            && self.namespace.as_ref().zip(reference.namespace.as_ref()).is_none_or(|(one, other)| one == other)
+        self.has_identity(reference.group_kind(), reference.namespace.as_deref(), &reference.name)
     }
 
     /// Returns the string at a JSON pointer.
@@ -202,7 +236,7 @@ impl Manifest {
 
     /// Returns the group of its API, such as `apps` for `apps/v1`. Empty for the core group.
     pub(crate) fn api_group(&self) -> &str {
-        self.text("/apiVersion").and_then(|version| version.split_once('/')).map_or("", |(group, _)| group)
+        self.object["apiVersion"].as_str().and_then(|version| version.split_once('/')).map_or("", |(group, _)| group)
     }
 }
 
@@ -214,7 +248,7 @@ pub(crate) fn by_identity(objects: &[Manifest]) -> HashMap<Identity<'_>, &Manife
 ///
 /// `helm get manifest` and many charts leave out the namespace of objects, which are then applied to that of their release.
 pub(crate) fn release_namespace(objects: &[Manifest]) -> Option<&str> {
-    let sets = objects.iter().filter(|object| object.kind == "StatefulSet");
+    let sets = objects.iter().filter(|object| object.is_kind("StatefulSet"));
     sets.chain(objects).find_map(|object| object.namespace.as_deref())
 }
 
@@ -226,8 +260,7 @@ pub(crate) fn as_text(value: &Value) -> String {
 /// Returns whether two manifests name the same object. One without a namespace is in that of the release, or needs none.
 #[doc(hidden)] // for rqchart-live
 pub fn is_same(one: &Manifest, other: &Manifest) -> bool {
-    let namespaces = one.namespace.as_ref().zip(other.namespace.as_ref());
-    (&one.kind, &one.name) == (&other.kind, &other.name) && namespaces.is_none_or(|(one, other)| one == other)
+    one.name == other.name && one.has_identity(other.group_kind(), other.namespace.as_deref(), &other.name)
 }
 
 /// Returns whether a workload has pods before and after a change.
@@ -254,5 +287,5 @@ pub(crate) fn with_object(manifest: &Manifest, mut object: Value, namespace: Opt
 
 /// Whether the pods of a workload refer to an object.
 pub fn uses(workload: &Manifest, object: &Manifest) -> bool {
-    used_objects(workload.pod()).contains(&(&object.kind, &object.name))
+    used_objects(workload.pod()).contains(&(object.known_kind(), &object.name))
 }

@@ -129,7 +129,7 @@ fn file_of_flag<'a>(pod: &'a Value, flag: &str) -> Option<&'a str> {
 fn with_flag<'a>(manifests: &'a [Manifest], flag: &str) -> Vec<AutomaticUpload<'a>> {
     let objects = LazyCell::new(|| by_identity(manifests)); // most clusters upload nothing
     let mut uploads = Vec::new();
-    for set in manifests.iter().filter(|manifest| manifest.kind == "StatefulSet") {
+    for set in manifests.iter().filter(|manifest| manifest.is_kind("StatefulSet")) {
         let Some(pod) = set.pod_template() else { continue };
         let Some(file) = file_of_flag(pod, flag) else { continue };
         let config = needed_objects(pod).into_iter().find_map(|(kind, name)| {
@@ -146,7 +146,7 @@ fn with_flag<'a>(manifests: &'a [Manifest], flag: &str) -> Vec<AutomaticUpload<'
 pub(crate) fn file_text(object: &Manifest, file: &str) -> Option<String> {
     let text = |field: &str| object.object[field][file].as_str();
     match (text("stringData"), text("data")) {
-        (None, Some(encoded)) if object.kind == "Secret" => {
+        (None, Some(encoded)) if object.is_kind("Secret") => {
             String::from_utf8(BASE64_STANDARD_NO_PAD.decode(encoded.trim_end_matches('=')).ok()?).ok()
         }
         (plain, data) => plain.or(data).map(str::to_owned),
@@ -198,7 +198,7 @@ impl Upload {
     /// Returns the uploads of finished manifests. Their findings have the path of their object.
     pub fn from_manifests(manifests: &[Manifest]) -> Vec<Self> {
         let configs = automatic(manifests).into_iter().filter_map(|upload| upload.config);
-        let jobs = manifests.iter().filter(|manifest| manifest.kind == "CronJob");
+        let jobs = manifests.iter().filter(|manifest| manifest.is_kind("CronJob"));
         let scheduled = jobs.map(|job| (job, Destination::from_job(job)));
         configs.chain(scheduled).filter_map(|(object, place)| Some(Self::new(place?, &object.path))).collect()
     }

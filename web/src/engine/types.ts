@@ -548,6 +548,8 @@ export interface NeededSize {
 export interface ObjectChange {
   /** The object's kind. */
   kind: string;
+  /** The API group of a custom resource. */
+  group?: string | null;
   /** The object's namespace, if it has one. */
   namespace?: string | null;
   /** The object's name. */
@@ -563,10 +565,12 @@ export interface ObjectChange {
 /** What happens to an object. */
 export type ObjectFate = "added" | "changed" | "replaced" | "removed";
 
-/** An object in the cluster. */
+/** An object in the cluster. A reference without a group equals one with a group, unless that makes it another kind than Kubernetes' own. */
 export interface ObjectRef {
   /** Its kind: `StatefulSet`. */
   kind: string;
+  /** The API group of a custom resource. */
+  group?: string | null;
   /** Its namespace; absent for the namespace of kubectl's context, and for objects without one. */
   namespace?: string | null;
   /** Its name. */

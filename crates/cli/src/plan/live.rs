@@ -68,7 +68,7 @@ pub(crate) fn objects(
     found.forbidden.retain(|it| it.kind != "Job" || new.iter().any(|job| job.kind == it.kind && !job.is_binder()));
     found.read_by_name(new, release)?;
     found.leave_out_others(new, release);
-    let is_set = |object: &Manifest| object.kind == "StatefulSet";
+    let is_set = |object: &Manifest| object.is_kind("StatefulSet");
     if new.iter().any(is_set) && !found.objects.iter().any(is_set) && !is_first_install {
         found.check_first_install(release)?;
     }
@@ -89,7 +89,8 @@ pub(crate) fn namespace_objects(release: &ReleaseQuery<'_>) -> Result<LiveObject
 impl LiveObjects {
     /// Adds those objects and refusals that it doesn't have yet.
     pub(crate) fn add(&mut self, mut objects: Vec<Manifest>, mut forbidden: Vec<Forbidden>) {
-        objects.retain(|new| self.objects.iter().all(|it| (&it.kind, &it.name) != (&new.kind, &new.name)));
+        objects
+            .retain(|new| self.objects.iter().all(|it| it.name != new.name || !it.group_kind().is(new.group_kind())));
         forbidden.retain(|new| self.forbidden.iter().all(|it| it.kind != new.kind));
         self.objects.append(&mut objects);
         self.forbidden.append(&mut forbidden);
@@ -138,11 +139,12 @@ impl LiveObjects {
 
     /// Reads those objects that have the name of a new one, but not the release's label.
     fn read_by_name(&mut self, new: &[Manifest], release: &ReleaseQuery<'_>) -> Result<(), Failure> {
-        let is_known =
-            |object: &Manifest| self.objects.iter().any(|it| it.kind == object.kind && it.name == object.name);
+        let is_known = |object: &Manifest| {
+            self.objects.iter().any(|it| it.name == object.name && it.group_kind().is(object.group_kind()))
+        };
         let mut names = Vec::new();
         for object in new.iter().filter(|object| !is_known(object)) {
-            if let Some((resource, _)) = self.listed.iter().find(|(_, kind)| *kind == object.kind) {
+            if let Some((resource, _)) = self.listed.iter().find(|(_, kind)| object.is_kind(kind)) {
                 names.push(format!("{resource}/{}", object.name));
             }
             names.extend(inventory::claim_prefixes(object).iter().map(|it| format!("persistentvolumeclaims/{it}-0")));
@@ -183,7 +185,7 @@ impl LiveObjects {
         if self.objects.iter().any(left_claims::has_note) {
             return Ok(()); // the plan compares the new manifests with the note
         }
-        let is_rest = |object: &&Manifest| matches!(object.kind.as_str(), "PersistentVolumeClaim" | "ConfigMap");
+        let is_rest = |object: &&Manifest| matches!(object.known_kind(), "PersistentVolumeClaim" | "ConfigMap");
         let rest: Vec<_> = self.objects.iter().filter(is_rest).map(|it| format!("{}/{}", it.kind, it.name)).collect();
         if !rest.is_empty() {
             let message = format!(

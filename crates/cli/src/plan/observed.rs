@@ -28,12 +28,12 @@ pub(crate) fn add(live: &mut LiveObjects, release: &ReleaseQuery<'_>, new: &[Man
         match get() {
             Ok(found) => {
                 let known = names(&live.objects, kind);
-                live.objects.extend(found.into_iter().filter(|it| it.kind == kind && !known.contains(&it.name)));
+                live.objects.extend(found.into_iter().filter(|it| it.is_kind(kind) && !known.contains(&it.name)));
             }
             Err(reason) => warnings.push(format!("the plan can't {loss}: {reason}")),
         }
     };
-    let sets: Vec<_> = live.objects.iter().filter(|object| object.kind == "StatefulSet").cloned().collect();
+    let sets: Vec<_> = live.objects.iter().filter(|object| object.is_kind("StatefulSet")).cloned().collect();
     let get_pods = || {
         let pods = sets
             .iter()
@@ -79,7 +79,7 @@ fn text(answer: Result<Answer, Failure>) -> Result<String, String> {
 }
 
 fn names(objects: &[Manifest], kind: &str) -> HashSet<String> {
-    objects.iter().filter(|object| object.kind == kind).map(|object| object.name.clone()).collect()
+    objects.iter().filter(|object| object.is_kind(kind)).map(|object| object.name.clone()).collect()
 }
 
 /// Returns the claims of the StatefulSets' pods that aren't among `known`, as kubectl takes them.
@@ -103,7 +103,7 @@ pub(crate) fn check_saved(old: &[Manifest]) -> Option<String> {
         let has_run = !set.uid().is_empty() && set.status()["replicas"].is_number();
         has_run && set.annotation(LAST_APPLIED).is_none() && set.metadata()["managedFields"].is_null()
     };
-    let Manifest { template, name, .. } = old.iter().filter(|object| object.kind == "StatefulSet").find(is_unclear)?;
+    let Manifest { template, name, .. } = old.iter().filter(|object| object.is_kind("StatefulSet")).find(is_unclear)?;
     Some(format!(
         "the plan can't see which fields NEW removes, because StatefulSet/{name} in {template} has no managedFields. Save it \
          with kubectl get --show-managed-fields"

@@ -178,7 +178,7 @@ impl Side {
     pub(crate) fn release(&self) -> Option<ReleaseName> {
         let (name, object) = match self {
             Self::Manifests(Ok(manifests), _) => {
-                let sets = manifests.iter().filter(|manifest| manifest.kind == "StatefulSet");
+                let sets = manifests.iter().filter(|manifest| manifest.is_kind("StatefulSet"));
                 let set = sets.min_by_key(|set| !rqchart::plan::inventory::is_database(set))?;
                 (set.release()?, set)
             }

@@ -89,7 +89,7 @@ impl ClusterObjects {
         }
         // kpt writes the manifests beside the object, and either of them may be the newer one.
         let mut seen = HashSet::new();
-        let mut sets = manifests.iter().filter(|manifest| manifest.kind == "StatefulSet");
+        let mut sets = manifests.iter().filter(|manifest| manifest.is_kind("StatefulSet"));
         if let Some(set) = sets.find(|set| !seen.insert((&set.namespace, &set.name))) {
             let name = &set.name;
             return Err(Failure::new(format!(

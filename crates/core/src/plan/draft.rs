@@ -286,7 +286,7 @@ impl<'a> Draft<'a> {
     /// The change of a StatefulSet that is in both states.
     pub(super) fn change_of(&self, set: &Set) -> Option<&'a ObjectChange> {
         let is_same = |object: &&ObjectChange| {
-            object.kind == "StatefulSet" && object.name == set.name && object.namespace == set.namespace
+            object.is_kind("StatefulSet") && object.name == set.name && object.namespace == set.namespace
         };
         self.objects.iter().find(is_same).filter(|object| matches!(object.change, Fate::Changed | Fate::Replaced))
     }
@@ -302,7 +302,7 @@ impl<'a> Draft<'a> {
 
     /// The first Secret of the database in which this key changes.
     pub(super) fn changed_secret(&self, name: &str) -> Option<&'a ObjectChange> {
-        let mut secrets = self.objects.iter().filter(|it| it.kind == "Secret" && !it.is_application());
+        let mut secrets = self.objects.iter().filter(|it| it.is_kind("Secret") && !it.is_application());
         secrets.find(|it| it.touches(|field| matches!(field, ChangedField::Data { key } if key == name)))
     }
 

@@ -7,6 +7,7 @@ pub(super) mod chart_change;
 pub(super) mod concern;
 pub(super) mod consequence;
 pub(crate) mod field;
+pub(crate) mod identity;
 pub(crate) mod role;
 mod sets;
 pub(super) mod source;

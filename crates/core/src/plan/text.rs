@@ -59,7 +59,7 @@ fn consequence_line(Consequence { id, object, message, .. }: &Consequence) -> St
 fn objects_and_steps(plan: &Plan, with_commands: bool) -> String {
     let mut text = if plan.objects.is_empty() { NO_OBJECTS } else { "\nObjects\n" }.to_owned();
     for object in &plan.objects {
-        text.push_str(&format!("  {} {}\n", sign(object.change), object_title(object)));
+        text.push_str(&format!("  {} {}\n", sign(object.change), object_title(object, plan)));
         for field in &object.fields {
             text.push_str(&format!("      {}\n", field_change(field)));
         }
@@ -129,7 +129,7 @@ fn markdown_objects(plan: &Plan) -> String {
     }
     let mut text = format!("\n<details><summary>Objects: {}</summary>\n\n```diff\n", count_changes(plan));
     for object in &plan.objects {
-        text.push_str(&code_line(&format!("{} {}", diff_sign(object.change), object_title(object))));
+        text.push_str(&code_line(&format!("{} {}", diff_sign(object.change), object_title(object, plan))));
         for field in &object.fields {
             text.push_str(&code_line(&format!("!     {}", field_change(field))));
         }
@@ -154,10 +154,16 @@ fn diff_sign(change: Fate) -> &'static str {
     }
 }
 
-fn object_title(object: &ObjectChange) -> String {
+fn object_title(object: &ObjectChange, plan: &Plan) -> String {
+    let is_in_other_group =
+        |it: &ObjectChange| (&it.name, &it.kind) == (&object.name, &object.kind) && it.group != object.group;
+    let name = match &object.group {
+        Some(group) if plan.objects.iter().any(is_in_other_group) => format!("{}.{group}/{}", object.kind, object.name),
+        _ => object.reference(),
+    };
     let namespace = object.namespace.as_ref().map_or_else(String::new, |namespace| format!(" in {namespace}"));
     let note = if object.change == Fate::Replaced { " (must be recreated)" } else { "" };
-    format!("{}{namespace}{note}", object.reference())
+    format!("{name}{namespace}{note}")
 }
 
 fn field_change(field: &FieldChange) -> String {

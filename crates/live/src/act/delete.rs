@@ -139,7 +139,8 @@ impl Cluster {
         let known = (release, &[deleted.as_slice(), &kept].concat()[..]);
         // Once the StatefulSets are gone, only a mark shows whose these are.
         self.mark_objects(&found, &of_kind(known.1, "PersistentVolumeClaim")).await?;
-        let (sets, mut others): (Vec<_>, Vec<_>) = deleted.into_iter().partition(|object| object.kind == "StatefulSet");
+        let (sets, mut others): (Vec<_>, Vec<_>) =
+            deleted.into_iter().partition(|object| object.is_kind("StatefulSet"));
         others.sort_by_key(|it| !named_by_scripts(it).is_empty()); // the scripts identify the rest for a second run
         if !scope.with_volumes || kept.iter().any(is_volume) {
             self.keep_claims(release, &sets).await?;
@@ -187,7 +188,7 @@ impl Cluster {
         let (mut deleted, mut kept, mut of_others) = (Vec::new(), Vec::new(), found.foreign.clone());
         for object in found.objects.iter().chain(&jobs).chain(&found.claims).filter(|it| !hooks.runs_last(it)).cloned()
         {
-            let contains_others = matches!(object.kind.as_str(), "Namespace" | "CustomResourceDefinition");
+            let contains_others = matches!(object.known_kind(), "Namespace" | "CustomResourceDefinition");
             match found.ownership.judge(&object) {
                 _ if contains_others || is_volume(&object) && !with_volumes => kept.push(object),
                 Standing::Own => deleted.push(object),
@@ -285,5 +286,5 @@ impl Cluster {
 }
 
 fn is_volume(object: &Manifest) -> bool {
-    matches!(object.kind.as_str(), "PersistentVolumeClaim" | "PersistentVolume")
+    matches!(object.known_kind(), "PersistentVolumeClaim" | "PersistentVolume")
 }

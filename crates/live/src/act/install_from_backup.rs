@@ -43,7 +43,7 @@ impl Cluster {
         };
         let (copy, cron_job) = (chosen.as_deref().or(copy), self.backup_job(desired).await?.clone());
         self.check_permission_to_load(desired).await?;
-        let is_needed = |it: &&Manifest| NEEDED.contains(&it.kind.as_str()) && it.namespace == cron_job.namespace;
+        let is_needed = |it: &&Manifest| NEEDED.contains(&it.known_kind()) && it.namespace == cron_job.namespace;
         let needed: Vec<_> = desired.objects.iter().filter(is_needed).cloned().collect();
         let jobs = self.jobs(&desired.release);
         let (name, file, content) = self.with_objects(&needed, Box::pin(newest::fetch(&jobs, &cron_job, copy))).await?;

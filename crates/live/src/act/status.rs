@@ -61,13 +61,13 @@ impl Cluster {
         releases.retain(|key, _| whole.iter().all(|release| (release.namespace(), release.name()) != *key));
         let mut found = Vec::new();
         for ((namespace, name), traces) in releases {
-            let (secrets, scripts): (Vec<_>, Vec<_>) = traces.into_iter().partition(|it| it.kind == "Secret");
+            let (secrets, scripts): (Vec<_>, Vec<_>) = traces.into_iter().partition(|it| it.is_kind("Secret"));
             let known = scripts.iter().map(|it| stub(&it.kind, &it.name)).collect();
             let mut objects =
                 ReleaseObjects::read(&api.in_namespace(Some(namespace)), known, settled(&secrets).as_ref()).await;
-            objects.missing.sort_by_key(|object| object.kind != "StatefulSet");
+            objects.missing.sort_by_key(|object| !object.is_kind("StatefulSet"));
             // If nothing but revisions is left, somebody has uninstalled it with kubectl.
-            let lacks_set = objects.missing.first().is_some_and(|it| it.kind == "StatefulSet");
+            let lacks_set = objects.missing.first().is_some_and(|it| it.is_kind("StatefulSet"));
             if lacks_set && !objects.live.is_empty() && objects.sets().all(is_readers) {
                 found.push(Status {
                     release: name.to_owned(),

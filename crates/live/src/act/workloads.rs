@@ -59,7 +59,7 @@ impl<'a> Watch<'a> {
     }
 
     fn ends(&self) -> bool {
-        self.must_end || self.manifest.kind == "Job"
+        self.must_end || self.manifest.is_kind("Job")
     }
 
     fn has_failed(&self) -> bool {
@@ -78,7 +78,7 @@ impl<'a> Watch<'a> {
         if let Some(Value::Array(conditions)) = seen.object.object.pointer_mut("/status/conditions") {
             conditions.retain(|condition| condition != first);
         }
-        if seen.object.kind == "StatefulSet" && seen.object.as_set().is_observed() {
+        if seen.object.is_kind("StatefulSet") && seen.object.as_set().is_observed() {
             self.updated = self.updated.max(seen.object.status()["updatedReplicas"].as_u64().unwrap_or(0));
         }
         self.state = seen.state(self.must_end);

@@ -47,7 +47,7 @@ impl Commands {
 
     /// Returns the sentence with the command that stops a Job or a pod.
     pub(crate) fn way_to_stop(&self, workload: &Manifest) -> String {
-        let delete = format!("delete {} {}", workload.kind.to_lowercase(), quoted(&workload.name));
+        let delete = format!("delete {} {}", workload.group_kind().resource(), quoted(&workload.name));
         format!("To stop it halfway: {}", self.kubectl_in(workload.namespace.as_deref(), &delete))
     }
 

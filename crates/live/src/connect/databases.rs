@@ -43,8 +43,9 @@ impl Databases {
         };
         let (sets, ()) = tokio::join!(api.list::<StatefulSet>(""), read_ahead);
         let sets = sets?;
-        let is_named =
-            |set: &&Manifest| set.name == name || manifests.iter().any(|it| it.kind == set.kind && it.name == set.name);
+        let is_named = |set: &&Manifest| {
+            set.name == name || manifests.iter().any(|it| it.is_kind(&set.kind) && it.name == set.name)
+        };
         let labels: Vec<_> = sets.iter().filter(is_named).map(Manifest::release).chain([Some(name)]).collect();
         let names = sets.iter().filter(|set| labels.contains(&set.release())).filter_map(scripts_name).collect();
         Self::with_scripts(&api, sets, names).await

@@ -223,7 +223,7 @@ pub(crate) fn is_for_clients(service: &Manifest, sets: &[Manifest]) -> bool {
     // During a change of its name, the old or the new headless Service may belong to none of these StatefulSets.
     let is_for_members = spec["clusterIP"] == "None" && spec["publishNotReadyAddresses"] == true
         || sets.iter().any(|set| set.as_set().service_name() == Some(&service.name));
-    service.kind == "Service" && !selector.is_empty() && !is_for_members && sets.iter().any(selects)
+    service.is_kind("Service") && !selector.is_empty() && !is_for_members && sets.iter().any(selects)
 }
 
 #[cfg(test)]

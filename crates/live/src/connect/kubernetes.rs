@@ -171,7 +171,7 @@ pub(crate) fn ordinal(set: &str, pod: &str) -> Option<u32> {
 
 /// Whether an object is a StatefulSet that runs rqlite with the chart's scripts.
 pub(crate) fn runs_rqlite(object: &Manifest) -> bool {
-    object.kind == "StatefulSet" && rqchart::plan::scripts_of(object).is_some()
+    object.is_kind("StatefulSet") && rqchart::plan::scripts_of(object).is_some()
 }
 
 /// Whether a StatefulSet is the pool of readers.
@@ -191,10 +191,10 @@ pub(crate) fn owner_reference(set: &Manifest, controls: bool) -> Value {
 
 /// Returns the objects of one kind.
 pub(crate) fn of_kind<'a>(objects: &'a [Manifest], kind: &str) -> Vec<&'a Manifest> {
-    objects.iter().filter(|object| object.kind == kind).collect()
+    objects.iter().filter(|object| object.is_kind(kind)).collect()
 }
 
 /// Returns `Kind/name`.
 pub(crate) fn reference(object: &Manifest) -> String {
-    format!("{}/{}", object.kind, object.name)
+    object.reference().to_string()
 }

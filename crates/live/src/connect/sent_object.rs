@@ -13,7 +13,7 @@ const MAX_ANNOTATION: usize = 128 << 10;
 /// Returns an object as it is sent.
 pub(crate) fn for_server(manifest: &Manifest) -> Value {
     let mut object = manifest.object.clone();
-    if manifest.kind == "Secret" {
+    if manifest.is_kind("Secret") {
         // The server would keep a key that is removed from `stringData`.
         let texts = object.as_object_mut().and_then(|map| map.shift_remove("stringData")).unwrap_or_default();
         for (key, text) in entries(&texts) {

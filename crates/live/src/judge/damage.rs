@@ -30,7 +30,7 @@ pub(crate) fn is_vital(object: &ObjectChange, change: &FieldChange) -> bool {
         ChangedField::PortNumber { .. } => true,
         _ => false,
     };
-    is_lost && ROUTING_KINDS.contains(&object.kind.as_str())
+    is_lost && ROUTING_KINDS.contains(&object.known_kind())
 }
 
 /// Returns the keys of a Secret or ConfigMap that have a value.
@@ -46,7 +46,7 @@ pub(crate) fn lost_keys(live: &Manifest, manifest: &Manifest) -> Vec<String> {
 
 /// Returns the keys that the pods of some StatefulSets need, and a Secret or ConfigMap lacks.
 pub(crate) fn needed_keys(live: &Manifest, sets: &[Manifest]) -> Vec<String> {
-    let is_this = |kind: &str, name: &str| kind == live.kind && name == live.name;
+    let is_this = |kind: &str, name: &str| live.is_kind(kind) && name == live.name;
     let required = requirements_of(sets).into_iter().filter(|it| is_this(&it.kind, &it.name));
     let mut needed: Vec<_> = required.flat_map(|it| it.keys).collect();
     for set in sets.iter().map(ObjectExt::as_set) {
@@ -100,7 +100,7 @@ pub(crate) fn dead_end(service: &Manifest, sets: &[Manifest], pods: &[Manifest])
 /// Whether a NetworkPolicy admits nobody to one of rqlited's ports.
 pub(crate) fn closes_port(policy: &Manifest) -> bool {
     let admits = |port| items(&policy.spec()["ingress"]).any(|rule| has_port(rule, port));
-    policy.kind == "NetworkPolicy" && ![(HTTP_PORT, "http"), (RAFT_PORT, "raft")].into_iter().all(admits)
+    policy.is_kind("NetworkPolicy") && ![(HTTP_PORT, "http"), (RAFT_PORT, "raft")].into_iter().all(admits)
 }
 
 #[cfg(test)]

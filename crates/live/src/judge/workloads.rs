@@ -60,7 +60,7 @@ impl State {
 
 /// Whether it is of a kind whose status says when it is ready.
 pub(crate) fn can_be_awaited(object: &Manifest) -> bool {
-    object.kind == "Pod" || object.pod_template().is_some() && object.kind != "CronJob"
+    object.is_kind("Pod") || object.pod_template().is_some() && !object.is_kind("CronJob")
 }
 
 /// The same with custom resources, whose conditions may say it.
@@ -81,7 +81,7 @@ impl SeenWorkload {
         if object.is_custom_resource() {
             return custom_resources::state(object);
         }
-        let is_done = match &*object.kind {
+        let is_done = match object.known_kind() {
             "Job" => object.has_condition("Complete") || object.spec()["suspend"] == true && !must_end,
             "Pod" => object.phase() == Some("Succeeded") || !must_end && object.has_condition("Ready"),
             _ => self.is_rolled_out(),
@@ -115,7 +115,7 @@ impl SeenWorkload {
 
     /// Returns the pod that says most about why the workload isn't done.
     pub(crate) fn worst_pod(&self) -> Option<&Manifest> {
-        let ends = matches!(&*self.object.kind, "Job" | "Pod");
+        let ends = matches!(self.object.known_kind(), "Job" | "Pod");
         let matters = |pod: &&Manifest| !pod.is_terminating() && (ends || !pod.has_condition("Ready"));
         // A Deployment keeps evicted pods, and their successors have the cause.
         let rank = |pod: &&Manifest| (ends || pod.phase() != Some("Failed"), is_troubled(pod, self.time));
@@ -135,7 +135,7 @@ impl SeenWorkload {
     /// Returns the pods of the newest template. Those of an earlier one say nothing about a correction.
     fn new_pods(&self) -> Vec<&Manifest> {
         let updated = self.count("updatedReplicas") + self.count("updatedNumberScheduled");
-        let label = match &*self.object.kind {
+        let label = match self.object.known_kind() {
             "Deployment" => "pod-template-hash",
             "StatefulSet" | "DaemonSet" => "controller-revision-hash",
             _ => return self.pods.iter().collect(),
@@ -236,7 +236,7 @@ impl SeenWorkload {
     /// Returns how many pods are ready, and how many are wanted.
     fn counts(&self) -> (u64, u64) {
         let wanted = |field: &str| self.object.spec()[field].as_u64().unwrap_or(1);
-        match &*self.object.kind {
+        match self.object.known_kind() {
             "Job" => (self.count("succeeded"), wanted("completions")),
             "Pod" => (self.object.has_condition("Ready").into(), 1),
             "DaemonSet" => (self.count("numberReady"), self.count("desiredNumberScheduled")),
@@ -247,7 +247,7 @@ impl SeenWorkload {
     fn is_rolled_out(&self) -> bool {
         let (spec, (ready, wanted)) = (self.object.spec(), self.counts());
         let (strategy, updated) = (&spec["updateStrategy"], self.count("updatedReplicas"));
-        let is_updated = match &*self.object.kind {
+        let is_updated = match self.object.known_kind() {
             _ if self.keeps_old_pods() => true,
             "Deployment" => {
                 updated >= wanted && self.count("replicas") == updated && self.count("availableReplicas") >= wanted

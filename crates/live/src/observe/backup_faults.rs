@@ -84,7 +84,7 @@ impl Release {
             name: claim.name.clone(),
             bytes: sizes.iter().flatten().map(Quantity::bytes).max().unwrap_or(0),
             keep: job_room::keep(job.backup_container()),
-            is_applied: applied.iter().any(|it| it.kind == "PersistentVolumeClaim" && it.name == claim.name),
+            is_applied: applied.iter().any(|it| it.is_kind("PersistentVolumeClaim") && it.name == claim.name),
             is_fixed: class.is_some_and(|it| it.object["allowVolumeExpansion"] != true),
         }
     }

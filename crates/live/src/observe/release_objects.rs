@@ -36,7 +36,7 @@ impl ReleaseObjects {
     /// `known` are the names of some objects of the release: see [`stub`].
     pub(crate) async fn read(api: &Api, known: Vec<Manifest>, revision: Option<&Revision>) -> Self {
         let mut expected = revision.map(|it| it.objects_and_hooks().0).unwrap_or_default();
-        expected.retain(|object| !IGNORED.contains(&object.kind.as_str()));
+        expected.retain(|object| !IGNORED.contains(&object.known_kind()));
         let mut found = Self::default();
         found.fetch(api, [known.as_slice(), &expected].concat()).await;
         found.owner = found.live.iter().filter(|object| runs_rqlite(object)).find_map(Owner::of);

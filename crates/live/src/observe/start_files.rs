@@ -43,7 +43,7 @@ impl Release {
     }
 
     async fn outdated_in(&self, pod: &Manifest, objects: &[Manifest]) -> Vec<OutdatedFile> {
-        let is_source = |it: &&Manifest| it.kind == "Secret" || it.kind == "ConfigMap" && it.name != self.scripts;
+        let is_source = |it: &&Manifest| it.is_kind("Secret") || it.is_kind("ConfigMap") && it.name != self.scripts;
         let created = pod.creation_timestamp().and_then(|time| time.parse().ok());
         // A command in a pod is the most expensive request.
         let may_differ = objects
@@ -69,7 +69,7 @@ fn compare(pod: &Manifest, container: &str, record: Option<&str>, objects: &[Man
         let variable = pod.as_pod().container(container).variable(path).secret_key_ref();
         let (kind, name, key) =
             files.origin(path).or_else(|| Some(("Secret", variable["name"].as_str()?, variable["key"].as_str()?)))?;
-        Some((objects.iter().find(|it| it.kind == kind && it.name == name)?, key.to_owned()))
+        Some((objects.iter().find(|it| it.is_kind(kind) && it.name == name)?, key.to_owned()))
     };
     let has_changed = |(sum, path): &(&str, &str)| {
         find(path).and_then(|(source, key)| content(source, &key)).is_some_and(|mut bytes| {
@@ -89,7 +89,7 @@ fn compare(pod: &Manifest, container: &str, record: Option<&str>, objects: &[Man
         files.flag("auth").filter(|path| find(path).is_some_and(is_newer)).into_iter().collect()
     };
     let holds = |set: &Manifest| {
-        let number = ordinal(&set.name, &pod.name).filter(|_| set.kind == "StatefulSet");
+        let number = ordinal(&set.name, &pod.name).filter(|_| set.is_kind("StatefulSet"));
         number.is_some() && (!set.as_set().is_rolling() || number < set.as_set().partition())
     };
     let describe = |path: &str| {
@@ -107,7 +107,7 @@ fn compare(pod: &Manifest, container: &str, record: Option<&str>, objects: &[Man
 }
 
 fn content(source: &Manifest, key: &str) -> Option<Vec<u8>> {
-    let (plain, encoded) = if source.kind == "Secret" { ("stringData", "data") } else { ("data", "binaryData") };
+    let (plain, encoded) = if source.is_kind("Secret") { ("stringData", "data") } else { ("data", "binaryData") };
     let text = source.object[plain][key].as_str().map(|text| text.as_bytes().to_vec());
     text.or_else(|| STANDARD.decode(source.object[encoded][key].as_str()?).ok())
 }

@@ -39,7 +39,7 @@ impl SeenWorkload {
     /// Reads the workload of a manifest, if it exists. The newest Job stands for a CronJob.
     pub(crate) async fn read(api: &Api, manifest: &Manifest) -> Result<Option<Self>> {
         let api = api.in_namespace(manifest.namespace.as_deref().or(api.namespace()));
-        let object = if manifest.kind == "CronJob" {
+        let object = if manifest.is_kind("CronJob") {
             let jobs = api.list::<Job>("").await?.into_iter().filter(|job| is_owned_by(job, manifest));
             jobs.max_by(|one, other| one.creation_timestamp().cmp(&other.creation_timestamp()))
         } else {
@@ -56,14 +56,14 @@ impl SeenWorkload {
         if object.is_custom_resource() {
             return Ok(Self { pods: Vec::new(), object, event: None, time: Timestamp::now() });
         }
-        if object.kind == "Pod" {
+        if object.is_kind("Pod") {
             return Ok(Self { pods: vec![object.clone()], object, event: None, time: Timestamp::now() });
         }
-        let labels = if object.kind == "Job" { format!("job-name={}", object.name) } else { pod_selector(&object) };
+        let labels = if object.is_kind("Job") { format!("job-name={}", object.name) } else { pod_selector(&object) };
         let mut pods = api.in_namespace(object.namespace.as_deref()).list::<Pod>(&labels).await?;
         // The workloads of a chart often have the same labels.
         pods.retain(|pod| is_owned_by(pod, &object));
-        let lacks_pod = match &*object.kind {
+        let lacks_pod = match object.known_kind() {
             "Deployment" => false, // it has a condition for that
             "StatefulSet" => pods.len() < object.as_set().replicas() as usize,
             _ => pods.is_empty() && !object.has_condition("Complete"),
@@ -130,7 +130,7 @@ impl Release {
 fn named_by(history: &[Revision]) -> Vec<Manifest> {
     let objects = applied_application(history).or(history.last()).map(Revision::objects).unwrap_or_default();
     let mut found: Vec<_> = Parts::read(&objects).application.into_iter().cloned().collect();
-    found.retain(|it| it.kind == "Pod" || it.pod_template().is_some());
+    found.retain(|it| it.is_kind("Pod") || it.pod_template().is_some());
     found.extend(last_open_hook(history).map(|(_, hook)| hook));
     // A hook that has failed in an earlier or a reverted revision says nothing about the release now.
     if let Some(last) = history.last().filter(|last| last.status != RevisionStatus::Reverted) {

@@ -134,7 +134,7 @@ pub fn routes_for(manifests: &[Manifest], user: Option<&str>) -> Vec<Route> {
 
 /// Returns the address of the first host without a wildcard that leads to a Service.
 fn ingress_address(manifests: &[Manifest], service: &str) -> Option<String> {
-    manifests.iter().filter(|manifest| manifest.kind == "Ingress").find_map(|Manifest { object, .. }| {
+    manifests.iter().filter(|manifest| manifest.is_kind("Ingress")).find_map(|Manifest { object, .. }| {
         let host = list(object, "/spec/rules")
             .filter(|rule| list(rule, "/http/paths").any(|path| path["backend"]["service"]["name"] == service))
             .filter_map(|rule| text(rule, "/host"))
@@ -201,7 +201,7 @@ impl<'a> Client<'a> {
 
     fn rendered_user(&self, manifests: &[Manifest]) -> Option<String> {
         let name = self.pod.users_volume().secret_name()?;
-        query_user(manifests.iter().find(|it| it.kind == "Secret" && it.name == name)?)
+        query_user(manifests.iter().find(|it| it.is_kind("Secret") && it.name == name)?)
     }
 
     fn scheme(&self) -> &'static str {

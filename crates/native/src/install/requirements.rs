@@ -185,13 +185,13 @@ struct Search<'a> {
 }
 
 fn issued_secrets(manifests: &[Manifest]) -> BTreeSet<&str> {
-    let certificates = manifests.iter().filter(|manifest| manifest.kind == "Certificate");
+    let certificates = manifests.iter().filter(|manifest| manifest.is_kind("Certificate"));
     certificates.filter_map(|certificate| certificate.text("/spec/secretName")).collect()
 }
 
 impl Search<'_> {
     fn read(&mut self, manifest: &Manifest) {
-        if let Some(api) = OPTIONAL_APIS.iter().find(|api| api.kind == manifest.kind) {
+        if let Some(api) = OPTIONAL_APIS.iter().find(|api| manifest.is_kind(api.kind)) {
             self.add(API, Some(api.api_version), api.from, &[]);
         }
         if let Some(pod) = manifest.pod_template() {
@@ -201,7 +201,7 @@ impl Search<'_> {
         for claim in manifest.as_set().claim_templates().chain([manifest.as_claim()]) {
             self.add("StorageClass", claim.storage_class(), "volumes", &[]);
         }
-        match manifest.kind.as_str() {
+        match manifest.known_kind() {
             "Certificate" => {
                 let kind = text(spec, "/issuerRef/kind").unwrap_or("Issuer");
                 // An external issuer is written as kubectl takes it. It may have a kind with cert-manager's name.
@@ -296,7 +296,7 @@ impl Search<'_> {
     /// Adds a requirement, unless the manifests contain it or it is already there.
     fn add(&mut self, kind: &str, name: Option<&str>, purpose: &str, keys: &[&str]) {
         let Some(name) = name.filter(|name| !name.is_empty()) else { return };
-        let is_rendered = self.manifests.iter().any(|manifest| manifest.kind == kind && manifest.name == name);
+        let is_rendered = self.manifests.iter().any(|manifest| manifest.is_kind(kind) && manifest.name == name);
         if is_rendered || (kind == "Secret" && self.issued.contains(name)) {
             return;
         }

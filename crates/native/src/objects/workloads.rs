@@ -36,7 +36,7 @@ impl<'a> Workloads<'a> {
                 workloads.policies.add(&workload.kind, &workload.name, policy);
             }
         }
-        for budget in manifests.iter().filter(|manifest| manifest.kind == "PodDisruptionBudget") {
+        for budget in manifests.iter().filter(|manifest| manifest.is_kind("PodDisruptionBudget")) {
             for workload in workloads.selected_by(budget) {
                 workloads.budgets.add(&workload.kind, &workload.name, budget);
             }
@@ -74,7 +74,7 @@ impl<'a> Workloads<'a> {
 
 /// Calico has a kind of the same name, with other fields.
 fn is_policy(manifest: &Manifest) -> bool {
-    manifest.kind == "NetworkPolicy" && manifest.api_group() == "networking.k8s.io"
+    manifest.is_kind("NetworkPolicy") && manifest.api_group() == "networking.k8s.io"
 }
 
 pub(crate) fn pod_labels(workload: &Manifest) -> &Labels {

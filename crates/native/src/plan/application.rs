@@ -105,7 +105,7 @@ impl ApplicationChange<'_> {
         // The application's volumes need what the cluster says about storage.
         let mut storage = old_rest;
         storage.retain(|it| {
-            (it.kind == "StorageClass" || it.kind.starts_with("PersistentVolume") && !it.has_rqlite_label())
+            (it.is_kind("StorageClass") || it.kind.starts_with("PersistentVolume") && !it.has_rqlite_label())
                 && !new_rest.iter().any(|new| is_same(new, it))
         });
         // Beside a database that is new, no change has an effect on it.
@@ -143,12 +143,11 @@ impl ApplicationChange<'_> {
 }
 
 fn find<'a>(objects: &[&'a Manifest], change: &ObjectChange) -> Option<&'a Manifest> {
-    let reference = ObjectRef::new(&change.kind, change.namespace.as_deref(), &change.name);
-    objects.iter().copied().find(|object| object.is_named_by(&reference))
+    objects.iter().copied().find(|object| object.is_changed_by(change))
 }
 
 /// Whether an object is a Service that leads to the pods of a workload.
 fn selects(service: &Manifest, workload: &Manifest) -> bool {
     let selector = entries(&service.spec()["selector"]);
-    service.kind == "Service" && !selector.is_empty() && has_labels(PodView(workload.pod()).labels(), selector)
+    service.is_kind("Service") && !selector.is_empty() && has_labels(PodView(workload.pod()).labels(), selector)
 }

@@ -46,7 +46,7 @@ pub(super) fn run<'a>(sides: &'a mut Sides<'_>) -> Changes<'a> {
 fn reveal_lost_fields(sides: &mut Sides<'_>) {
     let live: HashMap<_, _> = sides.cluster.objects.iter().map(|object| (object.identity(None), *object)).collect();
     let (new, mut is_changed) = (by_identity(&sides.new.objects), false);
-    for set in sides.old.objects.iter_mut().filter(|it| it.kind == "StatefulSet") {
+    for set in sides.old.objects.iter_mut().filter(|it| it.is_kind("StatefulSet")) {
         let live = live.get(&set.identity(None)).copied();
         let Some((live, new)) = live.zip(new.get(&set.identity(None)).copied()) else { continue };
         if changed_objects(&[from_ref(set), from_ref(new)].map(Roles::read), sides.version)

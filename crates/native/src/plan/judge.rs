@@ -60,7 +60,7 @@ fn stays(object: &Manifest) -> Concern {
 
 fn job_runs<'a>(Changed { manifest, change, .. }: &Changed<'a>) -> Option<(&'a Manifest, Concern)> {
     let message = match change.change {
-        _ if manifest.kind != "Job" || manifest.is_binder() => return None,
+        _ if !manifest.is_kind("Job") || manifest.is_binder() => return None,
         Fate::Added => "it doesn't exist, so it runs, even if it has run before",
         Fate::Replaced => "it is created again, so it runs again",
         Fate::Changed | Fate::Removed => return None,
@@ -69,7 +69,7 @@ fn job_runs<'a>(Changed { manifest, change, .. }: &Changed<'a>) -> Option<(&'a M
 }
 
 fn unknown_strategy<'a>(Changed { manifest, change, .. }: &Changed<'a>) -> Option<(&'a Manifest, Concern)> {
-    let is_changed_set = manifest.kind == "StatefulSet" && matches!(change.change, Fate::Changed | Fate::Replaced);
+    let is_changed_set = manifest.is_kind("StatefulSet") && matches!(change.change, Fate::Changed | Fate::Replaced);
     let name = manifest.as_set().unknown_strategy().filter(|_| is_changed_set)?;
     let message = format!("rqchart doesn't know the updateStrategy {name:?}. Kubernetes may stop all pods at once");
     // The other steps for a database rely on the order of a rolling update.

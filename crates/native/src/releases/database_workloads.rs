@@ -18,7 +18,7 @@ pub fn database_workload(object: &Manifest) -> Option<ObjectRole> {
         let has_labels = pod.label(PODS_OF).is_some() && pod.label(COMPONENT) == Some(job);
         has_labels || pod.all_containers().any(|container| container.runs(&format!("{job}.sh")))
     };
-    match &*object.kind {
+    match object.known_kind() {
         "StatefulSet" if scripts_of(object).is_some() => {
             let is_readers = object.as_set().selector().match_labels().get(COMPONENT).is_some_and(|it| it == "reader");
             Some(if is_readers { ObjectRole::Readers } else { ObjectRole::Voters })

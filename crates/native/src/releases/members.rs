@@ -15,7 +15,7 @@ pub(crate) struct Members<'a>(HashMap<(Option<&'a str>, String), u32>);
 impl<'a> Members<'a> {
     pub(crate) fn read(objects: &'a [Manifest]) -> Self {
         let mut sizes = HashMap::new();
-        for scripts in objects.iter().filter(|object| object.kind == "ConfigMap") {
+        for scripts in objects.iter().filter(|object| object.is_kind("ConfigMap")) {
             let Some(release) = RenderedRelease::find(scripts) else { continue };
             let (namespace, env) = (scripts.namespace.as_deref(), &release.env);
             sizes.insert((namespace, release.voters()), env.replicas.unwrap_or(env.voters));

@@ -43,7 +43,7 @@ impl<'a> Roles<'a> {
         let scope = LazyCell::new(|| Scope::read([&database, &database]));
         let role_of_added = |object: &'a Manifest| {
             // Other objects need these first, and deleting one deletes all of its objects.
-            let holds_objects = matches!(&*object.kind, "Namespace" | "CustomResourceDefinition");
+            let holds_objects = matches!(object.known_kind(), "Namespace" | "CustomResourceDefinition");
             if !is_workload(object) && (databases.use_object(object) || scope.reaches_nodes(&in_namespace(object))) {
                 ObjectRole::Dependency
             } else if has_hook_annotation(object) && !holds_objects {
@@ -89,7 +89,7 @@ pub fn has_hook_annotation(object: &Manifest) -> bool {
 
 /// Whether an object is a pod or creates pods, also as a custom resource such as a Rollout.
 pub fn is_workload(object: &Manifest) -> bool {
-    object.kind == "Pod"
+    object.is_kind("Pod")
         || object.pod_template().is_some()
         || object.spec()["template"]["spec"]["containers"].is_array()
 }

@@ -65,7 +65,7 @@ pub fn is_database(object: &Manifest) -> bool {
         let has_image = !object.is_from_chart() && is_rqlite_image(object.as_set().rqlite_container().image());
         object.has_rqlite_label() && !object.has_application_label() && (selects_rqlite || has_image)
     };
-    object.kind == "StatefulSet" && (scripts_of(object).is_some() || is_official())
+    object.is_kind("StatefulSet") && (scripts_of(object).is_some() || is_official())
 }
 
 /// Returns one call of kubectl that prints the objects and pods of a release, for a plan against the manifests `new`. Secrets are

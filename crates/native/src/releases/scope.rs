@@ -40,7 +40,7 @@ type Name<'a> = (Option<&'a str>, &'a str, &'a str);
 type ReleaseLabels<'a> = (Option<&'a str>, &'a str, Option<&'a str>);
 
 fn name(manifest: &Manifest) -> Name<'_> {
-    (manifest.namespace.as_deref(), &manifest.kind, &manifest.name)
+    (manifest.namespace.as_deref(), manifest.known_kind(), &manifest.name)
 }
 
 fn release_labels(manifest: &Manifest) -> Option<ReleaseLabels<'_>> {
@@ -124,7 +124,7 @@ impl<'a> Scope<'a> {
         scope.new.objects = new.iter().map(|manifest| (name(manifest), manifest)).collect();
         (scope.old.members, scope.new.members) = (Members::read(old), Members::read(new));
         for (is_new, objects) in [(false, old), (true, new)] {
-            for scripts in objects.iter().filter(|manifest| manifest.kind == "ConfigMap") {
+            for scripts in objects.iter().filter(|manifest| manifest.is_kind("ConfigMap")) {
                 scope.add_release(scripts, is_new);
             }
         }
@@ -176,7 +176,7 @@ impl<'a> Scope<'a> {
         // `extraObjects` have the labels of the database, so the labels aren't enough.
         let is_own = self.is_of_release(manifest);
         let is_own_workload = is_own && (self.is_node_set(manifest) || database_workload(manifest).is_some());
-        match &*manifest.kind {
+        match manifest.known_kind() {
             "Service" if self.selects_nodes(manifest) || is_own && manifest.spec()["selector"].is_null() => {
                 self.names.insert(name(manifest));
             }
@@ -234,7 +234,7 @@ impl<'a> Scope<'a> {
 
     /// Returns the StatefulSets that have used an object, and stay.
     pub(crate) fn sets_that_used(&self, manifest: &Manifest) -> impl Iterator<Item = &'a Manifest> {
-        let stays = |user: &&Manifest| user.kind == "StatefulSet" && self.new.objects.contains_key(&name(user));
+        let stays = |user: &&Manifest| user.is_kind("StatefulSet") && self.new.objects.contains_key(&name(user));
         self.old.users(manifest).into_iter().filter(stays)
     }
 
@@ -262,14 +262,14 @@ impl<'a> Scope<'a> {
         if namespace.is_some() && self.sides().iter().all(|side| !side.nodes.contains_key(&namespace)) {
             return false;
         }
-        if let Some(pod) = manifest.pod_template().or((manifest.kind == "Pod").then_some(&manifest.object)) {
+        if let Some(pod) = manifest.pod_template().or((manifest.is_kind("Pod")).then_some(&manifest.object)) {
             return self.shares_with_nodes(namespace, pod);
         }
         let is_other_policy = manifest.kind.ends_with("NetworkPolicy") && manifest.api_group() != "networking.k8s.io";
-        FAR_REACHING.contains(&manifest.kind.as_str())
+        FAR_REACHING.contains(&manifest.known_kind())
             || is_other_policy
             || self.is_used(name(manifest))
-            || manifest.kind == "PersistentVolumeClaim" && self.is_claim_of_nodes(namespace, &manifest.name)
+            || manifest.is_kind("PersistentVolumeClaim") && self.is_claim_of_nodes(namespace, &manifest.name)
             || self.selects_nodes(manifest)
             || self.names_nodes(manifest)
     }
@@ -297,7 +297,7 @@ impl<'a> Scope<'a> {
     fn selects_nodes(&self, manifest: &Manifest) -> bool {
         let spec = manifest.spec();
         let nodes = self.sides().map(|side| side.nodes.get(&manifest.namespace.as_deref()));
-        nodes.into_iter().flatten().any(|nodes| match manifest.kind.as_str() {
+        nodes.into_iter().flatten().any(|nodes| match manifest.known_kind() {
             "Service" => {
                 let mut selector = entries(&spec["selector"]).clone();
                 let has_selector = !selector.is_empty();
@@ -318,7 +318,7 @@ impl<'a> Scope<'a> {
     fn names_nodes(&self, manifest: &Manifest) -> bool {
         let namespace = manifest.namespace.as_deref();
         let is_secret = |name: &str| self.is_used((namespace, "Secret", name));
-        let is_named = match manifest.kind.as_str() {
+        let is_named = match manifest.known_kind() {
             "ConfigMap" | "Secret" | "ServiceAccount" | "Service" => return false,
             "ExternalSecret" | "SealedSecret" => is_secret(&manifest.name),
             _ => self.names.contains(&name(manifest)),

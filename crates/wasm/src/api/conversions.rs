@@ -64,7 +64,7 @@ pub(super) struct Converted {
 pub(super) fn convert(request: &ConvertRequest) -> Result<Conversion, String> {
     let ConvertRequest { text, release, passwords } = request;
     let objects = objects::parse_text(FILE, text).unwrap_or_default();
-    let has_kind = |kinds: &[&str]| objects.iter().any(|object| kinds.contains(&object.kind.as_str()));
+    let has_kind = |kinds: &[&str]| objects.iter().any(|object| kinds.contains(&object.known_kind()));
     let is_wrapped = has_kind(&WRAPPERS) && !has_kind(&["StatefulSet", "Deployment"]);
     if !objects.is_empty() && !is_wrapped {
         return Ok(Conversion::Objects);

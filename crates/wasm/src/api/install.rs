@@ -81,7 +81,7 @@ pub(super) fn installation(request: &InstallRequest) -> Result<Installation, Str
     requirements.retain(|new| !running.iter().any(|old| (&old.kind, &old.name) == (&new.kind, &new.name)));
     let check = requirements::check_command(&manifests, &requirements);
     let mut wait = String::new();
-    for set in manifests.iter().filter(|manifest| manifest.kind == "StatefulSet") {
+    for set in manifests.iter().filter(|manifest| manifest.is_kind("StatefulSet")) {
         let namespace = set.namespace.as_deref().unwrap_or("default");
         wait.push_str(&format!("kubectl rollout status --namespace {namespace} statefulset/{}\n", set.name));
     }

@@ -168,7 +168,7 @@ fn manager(set: &Manifest) -> Option<Tool> {
 
 /// Returns the old StatefulSets of this chart whose release keeps its name and namespace.
 fn kept_sets<'a>(old: &'a [Manifest], new: &[Manifest]) -> Vec<&'a Manifest> {
-    let is_own_set = |object: &&Manifest| object.kind == "StatefulSet" && plan::scripts_of(object).is_some();
+    let is_own_set = |object: &&Manifest| object.is_kind("StatefulSet") && plan::scripts_of(object).is_some();
     let is_kept = |set: &Manifest| {
         new.iter().filter(is_own_set).any(|new| (new.release(), &new.namespace) == (set.release(), &set.namespace))
     };

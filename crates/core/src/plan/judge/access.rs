@@ -72,7 +72,7 @@ fn reissue(certificate: &ObjectChange) -> Vec<Action> {
 
 /// Whether a certificate for one of these volumes gets another issuer.
 fn is_reissued(object: &ObjectChange, volumes: &[&str]) -> bool {
-    object.kind == "Certificate"
+    object.is_kind("Certificate")
         && object.change == Fate::Changed
         && object.touches(|field| matches!(field, ChangedField::Issuer { .. }))
         && volumes.iter().any(|volume| object.name.ends_with(volume))

@@ -9,7 +9,7 @@ use crate::plan::model::role::ObjectRole;
 
 /// Objects with fields that Kubernetes refuses to change.
 pub(super) fn refused(draft: &mut Draft<'_>) {
-    let is_refused = |object: &&ObjectChange| object.change == Fate::Replaced && object.kind != "StatefulSet";
+    let is_refused = |object: &&ObjectChange| object.change == Fate::Replaced && !object.is_kind("StatefulSet");
     for object in draft.objects.iter().filter(is_refused) {
         let fields: Vec<_> = object.refused_fields().map(|field| field.path.as_str()).collect();
         let (reference, fields) = (object.reference(), fields.join(", "));
@@ -22,9 +22,9 @@ pub(super) fn refused(draft: &mut Draft<'_>) {
             draft.stop(&format!("move the data of {reference} first, or leave its {fields} unchanged"));
             continue;
         }
-        let gap = if object.kind == "Service" { ". Its name doesn't work until it is created again" } else { "" };
+        let gap = if object.is_kind("Service") { ". Its name doesn't work until it is created again" } else { "" };
         draft.add_for(ConsequenceKind::ObjectReplaced, object, format!("Kubernetes refuses to change {fields}{gap}"));
-        let when = if object.kind == "Job" { " when it has ended" } else { "" };
+        let when = if object.is_kind("Job") { " when it has ended" } else { "" };
         draft.step(
             Phase::Delete,
             format!("Delete {reference}{when}. The next step creates it again"),
@@ -38,7 +38,7 @@ pub(super) fn services(draft: &mut Draft<'_>) {
     if draft.makes_new_cluster() {
         return; // the new cluster has other names in any case
     }
-    for object in draft.objects.iter().filter(|object| object.kind == "Service" && object.change == Fate::Removed) {
+    for object in draft.objects.iter().filter(|object| object.is_kind("Service") && object.change == Fate::Removed) {
         let is_headless =
             |set: &crate::plan::model::state::Set| set.service == object.name && set.namespace == object.namespace;
         if draft.old.sets.iter().any(is_headless) {
@@ -58,7 +58,7 @@ pub(super) fn services(draft: &mut Draft<'_>) {
 /// Other ports of Services.
 pub(super) fn ports(draft: &mut Draft<'_>) {
     let is_port = |field: &ChangedField| matches!(field, ChangedField::PortNumber { .. });
-    for object in draft.objects.iter().filter(|object| object.kind == "Service" && object.change == Fate::Changed) {
+    for object in draft.objects.iter().filter(|object| object.is_kind("Service") && object.change == Fate::Changed) {
         let Some(ChangedField::PortNumber { from, to }) = object.changed_fields().find(is_port) else { continue };
         draft.add_for(ConsequenceKind::PortChange, object, format!("its port changes from {from} to {to}"));
         let text = format!("Prepare the clients of {}: its port will be {to}", object.name);

@@ -14,7 +14,7 @@ const UNRENDERED: [&str; 6] =
 pub(super) fn unrendered(draft: &mut Draft<'_>) {
     let changes =
         |object: &&ObjectChange| object.change == Fate::Removed || !object.touches_only(ChangedField::is_metadata);
-    for object in draft.objects.iter().filter(|object| UNRENDERED.contains(&object.kind.as_str())).filter(changes) {
+    for object in draft.objects.iter().filter(|object| UNRENDERED.contains(&object.known_kind())).filter(changes) {
         let message = "it stands for manifests that the plan can't see, so it is unknown whether a cluster loses data";
         draft.add_for(ConsequenceKind::UnrenderedChange, object, message.to_owned());
         draft.stop(&format!("replace {} by its rendered manifests", object.reference()));

@@ -203,7 +203,7 @@ fn check_class(draft: &mut Draft<'_>, fields: &[&FieldChange]) {
         ChangedField::ClaimTemplate { field: ClaimField::StorageClass { to }, .. } => to,
         _ => None,
     });
-    let has_volumes = draft.objects.iter().any(|object| object.kind == "PersistentVolume");
+    let has_volumes = draft.objects.iter().any(|object| object.is_kind("PersistentVolume"));
     if let Some(name) = class.filter(|name| !name.is_empty() && !has_volumes) {
         let text = format!("Check that the StorageClass {name} exists");
         draft.step(Phase::Check, text, vec![Condition::StorageClass { name }.check()]);

@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::field::ChangedField;
+use super::identity::GroupKind;
 use super::role::ObjectRole;
 use super::target::ObjectRef;
 
@@ -30,6 +31,9 @@ pub enum Fate {
 pub struct ObjectChange {
     /// The object's kind.
     pub kind: String,
+    /// The API group of a custom resource.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub group: Option<String>,
     /// The object's namespace, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub namespace: Option<String>,
@@ -55,8 +59,9 @@ pub struct ObjectChange {
 /// Ignores the role, so that programs can compare the changes of a plan with their own.
 impl PartialEq for ObjectChange {
     fn eq(&self, other: &Self) -> bool {
-        let Self { kind, namespace, name, change, fields, stopped_at, hazards, role: _ } = self;
-        (kind, namespace, name) == (&other.kind, &other.namespace, &other.name)
+        let Self { kind: _, group: _, namespace, name, change, fields, stopped_at, hazards, role: _ } = self;
+        (namespace, name) == (&other.namespace, &other.name)
+            && self.group_kind().is(other.group_kind())
             && (change, fields, stopped_at, hazards)
                 == (&other.change, &other.fields, &other.stopped_at, &other.hazards)
     }
@@ -143,6 +148,7 @@ impl ObjectChange {
     pub fn new(kind: &str, namespace: Option<&str>, name: &str, change: Fate) -> Self {
         Self {
             kind: kind.to_owned(),
+            group: None,
             namespace: namespace.map(str::to_owned),
             name: name.to_owned(),
             change,
@@ -162,7 +168,7 @@ impl ObjectChange {
 
     /// Returns the kind and the name: `Service/rqdb`.
     pub fn reference(&self) -> String {
-        format!("{}/{}", self.kind, self.name)
+        format!("{}/{}", self.group_kind(), self.name)
     }
 
     /// Whether the object belongs to the application.
@@ -174,7 +180,25 @@ impl ObjectChange {
     /// Returns the object that it is about.
     #[doc(hidden)] // for rqchart-live
     pub fn object(&self) -> ObjectRef {
-        ObjectRef::new(&self.kind, self.namespace.as_deref(), &self.name)
+        ObjectRef { group: self.group.clone(), ..ObjectRef::new(&self.kind, self.namespace.as_deref(), &self.name) }
+    }
+
+    /// Returns the object's kind with its group.
+    #[doc(hidden)] // for rqchart and rqchart-live
+    pub fn group_kind(&self) -> GroupKind<'_> {
+        GroupKind { group: self.group.as_deref(), name: &self.kind }
+    }
+
+    /// See [`GroupKind::known`].
+    #[doc(hidden)] // for rqchart and rqchart-live
+    pub fn known_kind(&self) -> &str {
+        self.group_kind().known()
+    }
+
+    /// Whether the object has a kind that rqchart knows.
+    #[doc(hidden)] // for rqchart and rqchart-live
+    pub fn is_kind(&self, kind: &str) -> bool {
+        self.known_kind() == kind
     }
 
     /// Returns what each of its [`fields`](Self::fields) is.
@@ -213,12 +237,12 @@ impl ObjectChange {
 
     /// Whether deleting the object deletes all objects in it, or of its kind.
     pub(crate) fn holds_objects(&self) -> bool {
-        matches!(self.kind.as_str(), "Namespace" | "CustomResourceDefinition")
+        matches!(self.known_kind(), "Namespace" | "CustomResourceDefinition")
     }
 
     /// Whether the object is a PersistentVolume or a PVC, which may hold data.
     pub(crate) fn holds_data(&self) -> bool {
-        matches!(self.kind.as_str(), "PersistentVolumeClaim" | "PersistentVolume")
+        matches!(self.known_kind(), "PersistentVolumeClaim" | "PersistentVolume")
     }
 }
 

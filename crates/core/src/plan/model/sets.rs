@@ -8,7 +8,7 @@ use super::target::{Endpoint, ObjectRef, Pods};
 
 impl Set {
     pub(crate) fn object(&self) -> ObjectRef {
-        ObjectRef { kind: "StatefulSet".to_owned(), namespace: self.namespace.clone(), name: self.name.clone() }
+        ObjectRef::new("StatefulSet", self.namespace.as_deref(), &self.name)
     }
 
     pub(crate) fn pod_object(&self, pod: String) -> ObjectRef {

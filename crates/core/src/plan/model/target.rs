@@ -3,14 +3,18 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::identity::GroupKind;
 use super::source::Source;
 
-/// An object in the cluster.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+/// An object in the cluster. A reference without a group equals one with a group, unless that makes it another kind than Kubernetes' own.
+#[derive(Debug, Clone, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct ObjectRef {
     /// Its kind: `StatefulSet`.
     pub kind: String,
+    /// The API group of a custom resource.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group: Option<String>,
     /// Its namespace; absent for the namespace of kubectl's context, and for objects without one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub namespace: Option<String>,
@@ -21,19 +25,43 @@ pub struct ObjectRef {
 impl ObjectRef {
     /// Creates a reference.
     pub fn new(kind: &str, namespace: Option<&str>, name: &str) -> Self {
-        Self { kind: kind.to_owned(), namespace: namespace.map(str::to_owned), name: name.to_owned() }
+        Self { kind: kind.to_owned(), group: None, namespace: namespace.map(str::to_owned), name: name.to_owned() }
+    }
+
+    /// Returns its kind with its group.
+    #[doc(hidden)] // for rqchart and rqchart-live
+    pub fn group_kind(&self) -> GroupKind<'_> {
+        GroupKind { group: self.group.as_deref(), name: &self.kind }
+    }
+
+    /// See [`GroupKind::known`].
+    #[doc(hidden)] // for rqchart and rqchart-live
+    pub fn known_kind(&self) -> &str {
+        self.group_kind().known()
+    }
+
+    /// Whether it has a kind that rqchart knows.
+    #[doc(hidden)] // for rqchart and rqchart-live
+    pub fn is_kind(&self, kind: &str) -> bool {
+        self.known_kind() == kind
     }
 
     /// Another object in the same namespace.
     pub(crate) fn neighbor(&self, kind: &str, name: String) -> Self {
-        Self { kind: kind.to_owned(), namespace: self.namespace.clone(), name }
+        Self { kind: kind.to_owned(), group: None, namespace: self.namespace.clone(), name }
+    }
+}
+
+impl PartialEq for ObjectRef {
+    fn eq(&self, other: &Self) -> bool {
+        (&self.name, &self.namespace) == (&other.name, &other.namespace) && self.group_kind().is(other.group_kind())
     }
 }
 
 /// Writes the kind and the name: `Service/rqdb`.
 impl std::fmt::Display for ObjectRef {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{}/{}", self.kind, self.name)
+        write!(f, "{}/{}", self.group_kind(), self.name)
     }
 }
 

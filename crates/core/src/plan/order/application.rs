@@ -176,7 +176,7 @@ fn take_rollouts(held: &mut Plan) -> Vec<ObjectRef> {
             Condition::SetReady { pods } => &pods.set,
             _ => return None,
         };
-        (set.kind == "StatefulSet").then(|| set.clone())
+        (set.is_kind("StatefulSet")).then(|| set.clone())
     };
     let is_wait = |step: &Step| !step.actions.is_empty() && step.actions.iter().all(|it| awaited_set(it).is_some());
     let Some(index) = held.steps.iter().rposition(is_wait) else { return Vec::new() };
@@ -193,7 +193,7 @@ fn replace_failed_job(held: &mut Plan, job: &ObjectRef) -> Step {
             "it has failed, so it runs again".clone_into(&mut consequence.message);
         }
     }
-    for change in held.objects.iter_mut().filter(|change| change.reference() == name) {
+    for change in held.objects.iter_mut().filter(|change| change.object() == *job) {
         change.change = Fate::Replaced;
     }
     step(format!("Delete {job}, which has failed"), Action::Delete { objects: vec![job.clone()] })

@@ -18,7 +18,8 @@ impl Plan {
 
 /// Takes the deletions of removed objects that pods may use out of some steps.
 pub(super) fn take<'a>(steps: &mut Vec<Step>, changes: impl IntoIterator<Item = &'a ObjectChange>) -> Vec<Action> {
-    let removed = changes.into_iter().filter(|it| it.change == Fate::Removed && USED_BY_PODS.contains(&&*it.kind));
+    let removed =
+        changes.into_iter().filter(|it| it.change == Fate::Removed && USED_BY_PODS.contains(&it.known_kind()));
     let late: Vec<ObjectRef> = removed.map(ObjectChange::object).collect();
     let mut taken = Vec::new();
     steps.retain_mut(|step| {

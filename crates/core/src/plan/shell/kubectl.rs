@@ -16,7 +16,8 @@ pub(super) fn namespace_flag(object: &ObjectRef) -> String {
 /// The arguments that name objects of one namespace: `-n db pod/a pod/b`.
 pub(super) fn names(objects: &[ObjectRef]) -> String {
     let name = |object: &ObjectRef| {
-        let kind = if object.kind == "PersistentVolumeClaim" { "pvc".to_owned() } else { object.kind.to_lowercase() };
+        let kind =
+            if object.is_kind("PersistentVolumeClaim") { "pvc".to_owned() } else { object.group_kind().resource() };
         quoted(&format!("{kind}/{}", object.name))
     };
     objects.first().map(namespace_flag).unwrap_or_default() + &objects.iter().map(name).collect::<Vec<_>>().join(" ")
@@ -56,12 +57,12 @@ impl Shell<'_> {
                  {{ [ -z \"$pods\" ] || ! echo \"$pods still runs\" >&2; }} && "
             )
         };
-        let checks: String = objects.iter().filter(|object| object.kind == "Job").map(has_ended).collect();
+        let checks: String = objects.iter().filter(|object| object.is_kind("Job")).map(has_ended).collect();
         checks + &self.on("delete", objects, &self.delete_flags())
     }
 
     pub(super) fn wait_for_workloads(self, workloads: &[ObjectRef], timeout: &str) -> String {
-        let wait = |workload: &ObjectRef| match workload.kind.as_str() {
+        let wait = |workload: &ObjectRef| match workload.known_kind() {
             "Job" => self.on_one("wait", workload, &format!("--for=condition=Complete {timeout}")),
             "Pod" => self.on_one("wait", workload, &format!("{READY} {timeout}")),
             _ => self.on_one("rollout status", workload, timeout),

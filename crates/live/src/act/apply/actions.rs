@@ -15,6 +15,7 @@ use k8s_openapi::api::core::v1::Service;
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart::plan::inventory::api_version;
+use rqchart_core::internal::GroupKind;
 use rqchart_core::kinds;
 use rqchart_core::plan::{Action, Condition, ObjectRef, Pods};
 use serde_json::Value;
@@ -75,10 +76,17 @@ impl Run<'_> {
 
     /// Returns the objects of a reference's kind. The manifests know the API of a custom resource.
     pub(super) async fn kind_of(&self, object: &ObjectRef) -> Result<Objects> {
-        let mut known =
-            self.revision.objects.iter().chain(&self.journal.previous).filter(|it| it["kind"] == object.kind);
-        let version = known.next().and_then(|it| it["apiVersion"].as_str().map(str::to_owned));
-        let version = version.or_else(|| kinds::find(&object.kind).map(api_version)).unwrap_or_default();
+        let earlier = self.earlier.iter().rev().flat_map(|revision| &revision.objects);
+        let has_kind = |it: &&Value| {
+            let group = it["apiVersion"].as_str().and_then(|version| version.split_once('/')).unwrap_or_default().0;
+            GroupKind::new(group, it["kind"].as_str().unwrap_or_default()).is(object.group_kind())
+        };
+        // A journal without groups deletes objects of the earlier state, so that state comes first for them.
+        let (new, old) = (&self.revision.objects, &self.journal.previous);
+        let [first, second] = if object.group.is_some() { [new, old] } else { [old, new] };
+        let known = first.iter().chain(second).chain(earlier).find(has_kind);
+        let version = known.and_then(|it| it["apiVersion"].as_str().map(str::to_owned));
+        let version = version.or_else(|| kinds::find(object.known_kind()).map(api_version)).unwrap_or_default();
         let api = self.cluster.api.in_namespace(object.namespace.as_deref().or(Some(self.cluster.namespace())));
         let objects = self.cluster.options.retry(|| api.kind(&version, &object.kind)).await?;
         objects.ok_or_else(|| Error::refused(format!("the cluster has no kind {}", object.kind)))

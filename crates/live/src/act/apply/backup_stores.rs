@@ -88,12 +88,12 @@ impl Cluster {
 }
 
 fn holds_credentials(object: &Manifest) -> bool {
-    ["Secret", "ServiceAccount"].contains(&object.kind.as_str())
+    ["Secret", "ServiceAccount"].contains(&object.known_kind())
 }
 
 /// Labels change with each version, and don't matter to a store.
 fn has_changed(change: &Change, new: &Manifest) -> bool {
-    let differs = |old: &Manifest| new.kind == "Secret" || !has_labels(old.annotations(), new.annotations());
+    let differs = |old: &Manifest| new.is_kind("Secret") || !has_labels(old.annotations(), new.annotations());
     change.change_of(new).is_some() && change.found.find(new).is_none_or(differs)
 }
 

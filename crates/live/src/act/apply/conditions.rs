@@ -41,7 +41,7 @@ impl Run<'_> {
 
     pub(super) async fn wait(&mut self, condition: &Condition) -> Result<()> {
         match condition {
-            Condition::Field { object, path, value, .. } if object.kind == "StatefulSet" => {
+            Condition::Field { object, path, value, .. } if object.is_kind("StatefulSet") => {
                 self.wait_for_set(&object.name, || self.check_field(object, path, value)).await
             }
             Condition::Field { object, path, value, .. } => {

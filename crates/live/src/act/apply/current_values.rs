@@ -13,7 +13,7 @@ use rqchart_core::release::KubeVersion;
 use serde_json::Value;
 
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{of_kind, reference};
+use crate::connect::kubernetes::of_kind;
 use crate::error::{Error, Result};
 use crate::judge::change::differences::is_harmless_drift;
 use crate::judge::damage::{is_vital, lost_keys};
@@ -191,8 +191,7 @@ fn with_changes(revision: &Revision, changes: &[ObjectChange], live: &[Manifest]
     }
     let manifests = revision.objects();
     let is_broken = |change: &ObjectChange| {
-        let [live, manifest] =
-            [live, manifests.as_slice()].map(|all| all.iter().find(|it| reference(it) == change.reference()));
+        let [live, manifest] = [live, manifests.as_slice()].map(|all| all.iter().find(|it| it.is_changed_by(change)));
         live.zip(manifest).is_some_and(|(live, manifest)| {
             let has_damage =
                 change.fields.iter().any(|field| is_vital(change, field)) || !lost_keys(live, manifest).is_empty();
@@ -200,13 +199,13 @@ fn with_changes(revision: &Revision, changes: &[ObjectChange], live: &[Manifest]
         })
     };
     for object in changes.iter().filter(|object| object.change != Fate::Added && !is_broken(object)) {
-        let is_scaled = object.kind == "StatefulSet" && object.is_only_scaled();
+        let is_scaled = object.is_kind("StatefulSet") && object.is_only_scaled();
         let set = state(&[live, manifests.as_slice()].concat())
             .sets
             .into_iter()
             .find(|set| is_scaled && set.name == object.name)?;
         // An unfinished restore has scaled it in only for a while.
-        let is_its = |it: &&Manifest| it.kind == "StatefulSet" && it.name == set.name;
+        let is_its = |it: &&Manifest| it.is_kind("StatefulSet") && it.name == set.name;
         let replicas = live.iter().find(is_its).and_then(replicas_before_restore).or(set.replicas)?;
         let settings = match set.role {
             SetRole::Voters { .. } => &mut values,

@@ -38,9 +38,9 @@ impl Cluster {
         version: KubeVersion,
     ) -> Result<Vec<Value>> {
         let (changes, mut work) = (plan_direct(live, new, version).objects, Vec::new());
-        for live in live.iter_mut().filter(|live| live.kind != "Secret") {
+        for live in live.iter_mut().filter(|live| !live.is_kind("Secret")) {
             if let Some((fate, new)) = change_of(&changes, live).zip(new.iter().find(|new| is_same(new, live))) {
-                let is_replaced = fate == Fate::Replaced && live.kind == "StatefulSet";
+                let is_replaced = fate == Fate::Replaced && live.is_kind("StatefulSet");
                 work.push(self.hide_in_object(live, new, is_replaced));
             }
         }

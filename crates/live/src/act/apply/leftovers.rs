@@ -14,7 +14,7 @@ use crate::judge::change::reinstall::is_unbound;
 impl Cluster {
     pub(super) async fn delete_leftovers(&self, release: &str, change: &Change) -> Result<()> {
         let (sets, claims): (Vec<_>, Vec<_>) =
-            change.leftovers.iter().cloned().partition(|object| object.kind == "StatefulSet");
+            change.leftovers.iter().cloned().partition(|object| object.is_kind("StatefulSet"));
         if !sets.is_empty() {
             self.keep_claims(release, &sets).await?;
         }

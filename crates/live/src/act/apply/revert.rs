@@ -77,7 +77,7 @@ impl Run<'_> {
         let objects = &objects;
         let version = self.cluster.version().await?;
         let kept = self.cluster.hide_fields_of_others(&mut found.objects, objects, version).await?;
-        let exists = |name: &str| found.objects.iter().any(|live| live.kind == "StatefulSet" && live.name == name);
+        let exists = |name: &str| found.objects.iter().any(|live| live.is_kind("StatefulSet") && live.name == name);
         self.journal.kept.retain(|kept| !exists(ObjectView(kept).name()));
         self.journal.kept.extend(kept);
         let storage = self.cluster.read_storage(self.release, &found, objects, &mut Vec::new()).await?;

@@ -25,7 +25,7 @@ impl Cluster {
         let Some(set) = desired.objects.iter().find(|it| runs_rqlite(it) && !is_readers(it)) else { return Ok(()) };
         let files = Mounted::new(set.as_set().template(), set.as_set().rqlite_container().name());
         let Some((secret, key)) = files.source("auth") else { return Ok(()) };
-        let is_rendered = |it: &&Manifest| it.kind == "Secret" && it.name == secret;
+        let is_rendered = |it: &&Manifest| it.is_kind("Secret") && it.name == secret;
         let rendered = desired.objects.iter().find(is_rendered).and_then(|it| it.object["stringData"][key].as_str());
         let login = self.options.login.as_ref();
         let file = match rendered {

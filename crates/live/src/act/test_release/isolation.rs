@@ -88,20 +88,20 @@ pub(super) fn check_isolation(release: &str, objects: &[Manifest], services: &[M
 pub(super) fn reaches_outside(manifest: &Manifest) -> bool {
     let spec = manifest.spec();
     let is_public = spec["type"].as_str().is_some_and(|it| it != "ClusterIP") || spec["externalIPs"].is_array();
-    manifest.kind == "Service" && is_public
+    manifest.is_kind("Service") && is_public
         || manifest.kind.ends_with("Route")
-        || ["Ingress", "CronJob"].contains(&&*manifest.kind)
+        || ["Ingress", "CronJob"].contains(&manifest.known_kind())
 }
 
 /// Returns how an object could affect others. `claims` are the PVCs of the test.
 pub(super) fn side_effect(release: &str, manifest: &Manifest, claims: &[&str]) -> Option<&'static str> {
-    let pod = if manifest.kind == "Pod" { manifest.as_pod() } else { PodView::template_of(manifest) };
+    let pod = if manifest.is_kind("Pod") { manifest.as_pod() } else { PodView::template_of(manifest) };
     let mut flags = pod.containers().flat_map(ContainerView::args).map(flag_name);
     let is_shared = |volume: &Value| {
         ["hostPath", "nfs"].iter().any(|it| volume[it].is_object())
             || volume["persistentVolumeClaim"]["claimName"].as_str().is_some_and(|name| !claims.contains(&name))
     };
-    let takes_volume = manifest.kind == "PersistentVolumeClaim"
+    let takes_volume = manifest.is_kind("PersistentVolumeClaim")
         && ["volumeName", "selector"].iter().any(|field| !manifest.spec()[field].is_null());
     if !manifest.name.contains(release) || manifest.is_cluster_scoped() {
         Some("could be an object of another release")

@@ -7,6 +7,7 @@ use kube::api::{DeleteParams, GetParams, ListParams, Patch, PatchParams, PostPar
 use kube::core::Request;
 use rqchart::Manifest;
 use rqchart::internal::views::items;
+use rqchart_core::internal::GroupKind;
 use rqchart_core::kinds;
 use serde_json::{Value, json};
 
@@ -30,6 +31,13 @@ pub(crate) struct Objects {
 
 /// Writes that the server checks, and then drops.
 pub(crate) struct DryRun(Objects);
+
+impl Objects {
+    /// Whether a manifest is of this kind.
+    pub(crate) fn has_kind_of(&self, object: &Manifest) -> bool {
+        GroupKind::new(group(&self.api_version), &self.kind).is(object.group_kind())
+    }
+}
 
 impl DryRun {
     pub(crate) async fn create(&self, object: &Value) -> Result<Manifest> {

@@ -106,7 +106,7 @@ impl<'a> ApplicationPart<'a> {
         let Request { desired, options, facts, starts_over, .. } = self.request;
         let is_job_with = |object: &Manifest, condition| {
             let is_kept = change_of(&self.changes, object) != Some(Fate::Replaced);
-            object.kind == "Job"
+            object.is_kind("Job")
                 && is_kept
                 && facts.found.find(object).is_some_and(|live| live.has_condition(condition))
         };
@@ -194,7 +194,7 @@ pub(super) fn awaited<'a>(objects: &'a [Manifest], options: &ApplyOptions) -> Ve
         return Vec::new();
     }
     let mut workloads = Parts::read(objects).application;
-    workloads.retain(|workload| has_readiness(workload) && (workload.kind != "Job" || options.wait_for_jobs));
+    workloads.retain(|workload| has_readiness(workload) && (!workload.is_kind("Job") || options.wait_for_jobs));
     workloads
 }
 
@@ -202,7 +202,7 @@ pub(super) fn awaited<'a>(objects: &'a [Manifest], options: &ApplyOptions) -> Ve
 /// broken database.
 pub(super) fn without_health(found: &Inventory) -> Vec<Manifest> {
     let mut sets = Parts::read(&found.objects).application;
-    sets.retain(|object| object.kind == "StatefulSet");
+    sets.retain(|object| object.is_kind("StatefulSet"));
     let mut objects = found.objects.clone();
     for object in objects.iter_mut().filter(|object| sets.iter().any(|set| is_same(set, object))) {
         object.object["status"].take();

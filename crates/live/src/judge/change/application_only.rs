@@ -116,7 +116,7 @@ pub(super) fn with_planned_database(old: &[Manifest], found: &Inventory, planned
     let planned = Parts::read(planned).database;
     let database = [Parts::read(&found.objects).database, planned.clone()].concat();
     let is_of_database = |object: &Manifest| {
-        let is_claim = object.kind == "PersistentVolumeClaim";
+        let is_claim = object.is_kind("PersistentVolumeClaim");
         database.iter().any(|it| is_same(it, object) || is_claim && is_claim_of(it, object))
             || found.pods.iter().any(|pod| is_same(pod, object))
     };

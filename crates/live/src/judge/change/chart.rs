@@ -40,8 +40,9 @@ pub(super) fn check_dropped(
 
 fn warning(history: &[Revision], desired: &Desired, target: &Target) -> Option<String> {
     let last = applied_revisions(history).next_back()?;
-    let is_missing =
-        |object: &Manifest, others: &[Manifest]| !others.iter().any(|it| reference(it) == reference(object));
+    let is_missing = |object: &Manifest, others: &[Manifest]| {
+        !others.iter().any(|it| it.name == object.name && it.group_kind().is(object.group_kind()))
+    };
     let mut deleted = last.objects_and_hooks().0;
     deleted.retain(|object| is_missing(object, &desired.objects));
     let (number, is_rollback) = (last.number, desired.rollback_to.is_some());

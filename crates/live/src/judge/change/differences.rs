@@ -15,7 +15,7 @@ pub(super) const BROKEN: [ConsequenceKind; 4] = [
 
 /// Returns what happens to an object, unless it stays as it is.
 pub(crate) fn change_of(changes: &[ObjectChange], object: &Manifest) -> Option<Fate> {
-    changes.iter().find(|it| it.kind == object.kind && it.name == object.name).map(|it| it.change)
+    changes.iter().find(|it| object.is_changed_by(it)).map(|it| it.change)
 }
 
 /// Whether a field can be outdated after `kubectl scale` or with a newer chart, and no pod restarts for it.

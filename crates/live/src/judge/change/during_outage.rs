@@ -61,7 +61,7 @@ fn find_cures(plan: &Plan, found: &Inventory, time: Timestamp) -> Vec<Cure> {
 }
 
 fn live_set<'a>(found: &'a Inventory, object: &ObjectChange) -> Option<&'a Manifest> {
-    of_kind(&found.objects, "StatefulSet").into_iter().find(|set| set.kind == object.kind && set.name == object.name)
+    of_kind(&found.objects, "StatefulSet").into_iter().find(|set| set.is_changed_by(object))
 }
 
 /// Whether the pods of a StatefulSet can restart without a quorum. Readers get their rows again.
@@ -102,7 +102,7 @@ impl Outage<'_> {
     /// Whether an object stays, and each of its changes is a part of a repair.
     fn only_helps(&self, object: &ObjectChange) -> bool {
         // `kubectl scale` leaves the PodDisruptionBudget as it was. An alert contains the size of the volumes.
-        let follows = matches!(object.kind.as_str(), "PodDisruptionBudget" | "PrometheusRule");
+        let follows = matches!(object.known_kind(), "PodDisruptionBudget" | "PrometheusRule");
         matches!(object.change, Fate::Changed | Fate::Replaced)
             && (follows || object.touches_only(|field| self.helps(object, field)))
     }
@@ -154,7 +154,7 @@ pub(super) fn only_restarts(plan: &Plan, found: &Inventory) -> bool {
     let sets = of_kind(&found.objects, "StatefulSet");
     let keeps_set = |object: &ObjectChange| {
         let only_restarts = object.touches_only(|field| field.is_in_pod() || field.is_metadata());
-        object.kind != "StatefulSet" || object.change == Fate::Changed && only_restarts
+        !object.is_kind("StatefulSet") || object.change == Fate::Changed && only_restarts
     };
     // The effect of another path for the uploads is unknown.
     let is_expected = |kind: ConsequenceKind| {
@@ -185,7 +185,7 @@ pub(crate) fn shorten(plan: &mut Plan, has_moved_volumes: bool) {
                 | Action::PatchClaims { .. }
                 | Action::OrphanPods { .. }
                 | Action::Apply { .. }
-        ) || matches!(action, Action::Delete { objects, .. } if objects.iter().all(|it| it.kind != "Pod"))
+        ) || matches!(action, Action::Delete { objects, .. } if objects.iter().all(|it| !it.is_kind("Pod")))
     };
     plan.steps.retain(|step| step.actions.iter().all(is_kept));
     plan.add_rollout(final_step(if has_moved_volumes {

@@ -63,7 +63,7 @@ fn raise(object: &mut Manifest, present: &Manifest) -> Vec<KeptSize> {
 
 /// Returns the name of each volume of an object, and the JSON pointer of its size.
 fn size_pointers(object: &Manifest) -> Vec<(String, String)> {
-    match &*object.kind {
+    match object.known_kind() {
         "PersistentVolumeClaim" => vec![(String::new(), REQUEST.to_owned())],
         "PersistentVolume" => vec![(String::new(), "/spec/capacity/storage".to_owned())],
         "StatefulSet" => {
@@ -94,7 +94,7 @@ pub(super) fn note_in_values(values: &mut Value, objects: &[Manifest], kept: &[K
         set(values, &["readers", "storage", "size"], size);
     }
     let built_in = roles.filter(ObjectRole::is_built_in);
-    let backups = built_in.into_iter().find(|it| it.kind == "PersistentVolumeClaim" && is_kept(it));
+    let backups = built_in.into_iter().find(|it| it.is_kind("PersistentVolumeClaim") && is_kept(it));
     if let Some(size) = backups.and_then(|claim| claim.object.pointer(REQUEST)) {
         set(values, &["backup", "scheduled", "volume", "size"], size.clone());
     }

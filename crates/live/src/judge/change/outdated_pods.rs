@@ -11,7 +11,7 @@ use crate::connect::kubernetes::ordinal;
 use crate::observe::start_files::OutdatedFile;
 
 pub(super) fn add_restarts(plan: &mut Plan, mut files: Vec<OutdatedFile>, new: &[Manifest]) {
-    files.retain(|file| new.iter().any(|set| set.kind == "StatefulSet" && keeps_running(plan, set, &file.pod)));
+    files.retain(|file| new.iter().any(|set| set.is_kind("StatefulSet") && keeps_running(plan, set, &file.pod)));
     // A restart would also bring the other changed files.
     let left: Vec<_> =
         files.iter().filter(|file| file.is_held || file.needs_care).map(|file| file.pod.clone()).collect();
@@ -35,7 +35,7 @@ fn keeps_running(plan: &Plan, set: &Manifest, pod: &str) -> bool {
         _ => false,
     };
     // A plan doesn't list the pods of an autoscaler.
-    let mut changes = plan.objects.iter().filter(|it| it.kind == set.kind && it.name == set.name);
+    let mut changes = plan.objects.iter().filter(|it| set.is_changed_by(it));
     ordinal(&set.name, pod).is_some_and(|ordinal| ordinal < set.as_set().explicit_replicas().unwrap_or(u32::MAX))
         && !changes.any(|change| change.touches(ChangedField::is_in_pod))
         && plan.restarts.iter().all(|restart| restart.pod != pod)

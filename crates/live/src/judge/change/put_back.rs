@@ -11,7 +11,7 @@ use rqchart_core::plan::{ConsequenceKind, Fate, ObjectChange, Plan, PlanVerdict}
 use rqchart_core::release::KubeVersion;
 
 use super::differences::is_harmless_drift;
-use crate::connect::kubernetes::{is_readers, ordinal, reference, runs_rqlite};
+use crate::connect::kubernetes::{is_readers, ordinal, runs_rqlite};
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::release_objects::{has_same_spec_and_data, needed_by, was_applied_as};
 use crate::observe::revision::{Revision, last_working_database};
@@ -19,13 +19,13 @@ use crate::observe::revision::{Revision, last_working_database};
 pub(super) fn only_puts_back(plan: &Plan, found: &Inventory, history: &[Revision], new: &[Manifest]) -> bool {
     let earlier = last_working_database(history).map(Revision::objects).unwrap_or_default();
     let needed = needed_by(&found.objects.iter().filter(|it| runs_rqlite(it)).cloned().collect::<Vec<_>>());
-    let manifest_of = |change: &ObjectChange| new.iter().find(|it| reference(it) == change.reference());
+    let manifest_of = |change: &ObjectChange| new.iter().find(|it| it.is_changed_by(change));
     let is_put_back = |change: &&ObjectChange| {
         let Some(new) = manifest_of(change) else { return false };
         let before = earlier.iter().find(|it| is_same(it, new));
         let is_as_before = before.is_some_and(|before| has_same_spec_and_data(&before.object, &new.object));
         match (change.change, found.find(new)) {
-            (Fate::Added, _) if new.kind == "StatefulSet" => {
+            (Fate::Added, _) if new.is_kind("StatefulSet") => {
                 is_as_before && (is_readers(new) || has_its_data(new, found))
             }
             (Fate::Added, _) if new.kind.starts_with("PersistentVolume") => false,
@@ -34,7 +34,7 @@ pub(super) fn only_puts_back(plan: &Plan, found: &Inventory, history: &[Revision
                     || needed.iter().any(|it| is_same(it, new)) && before.is_none_or(|it| has_same_members(it, new))
             }
             (Fate::Changed, Some(live)) => {
-                new.kind != "StatefulSet"
+                !new.is_kind("StatefulSet")
                     && !change.touches(|field| *field == ChangedField::Metadata)
                     && !change.touches_only(ChangedField::is_metadata)
                     && ["spec", "data", "stringData"].iter().any(|key| new.object[key].is_object())
@@ -46,13 +46,13 @@ pub(super) fn only_puts_back(plan: &Plan, found: &Inventory, history: &[Revision
     // Those come with a newer chart, or follow `kubectl scale`.
     let is_harmless = |change: &&ObjectChange| {
         let is_drift =
-            change.kind == "PodDisruptionBudget" || change.touches_only(|field| is_harmless_drift(change, field));
+            change.is_kind("PodDisruptionBudget") || change.touches_only(|field| is_harmless_drift(change, field));
         let is_risk =
             |object: &Option<String>, verdict| *object == Some(change.reference()) && verdict != PlanVerdict::Safe;
         change.change == Fate::Changed
             && is_drift
             && manifest_of(change).is_some_and(|new| found.find(new).is_some_and(|live| has_same_members(live, new)))
-            && (change.kind == "StatefulSet" || !plan.consequences.iter().any(|it| is_risk(&it.object, it.verdict)))
+            && (change.is_kind("StatefulSet") || !plan.consequences.iter().any(|it| is_risk(&it.object, it.verdict)))
     };
     let (put_back, others): (Vec<_>, Vec<_>) = plan.objects.iter().partition(is_put_back);
     found.owner.is_none() && !put_back.is_empty() && others.iter().all(is_harmless)
@@ -105,7 +105,7 @@ mod tests {
                 ["", values].map(|it| rqchart::render(it, &rqchart::Target::default()).unwrap().objects());
             let mut history = examples(&[RevisionStatus::Succeeded]);
             history[0].objects = objects.iter().map(|it| it.object.clone()).collect();
-            objects.retain(|it| reference(it) != deleted);
+            objects.retain(|it| it.reference().to_string() != deleted);
             let plan = plan_direct(&objects, &new, KubeVersion::DEFAULT);
             let found = Inventory::example(objects, Vec::new());
             assert_eq!(only_puts_back(&plan, &found, &history, &new), expected, "{deleted} {values}");

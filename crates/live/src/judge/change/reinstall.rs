@@ -34,7 +34,7 @@ fn take_without_volumes(found: &mut Inventory, history: &[Revision], changes: &[
         return Vec::new();
     }
     let is_leftover = |object: &mut Manifest| {
-        object.kind == "StatefulSet" || is_unbound(object) && change_of(changes, object) == Some(Fate::Replaced)
+        object.is_kind("StatefulSet") || is_unbound(object) && change_of(changes, object) == Some(Fate::Replaced)
     };
     found.pods.clear();
     // Only Kubernetes gives a PVC this label. A person may have prepared others.
@@ -44,7 +44,7 @@ fn take_without_volumes(found: &mut Inventory, history: &[Revision], changes: &[
 
 /// Whether a PVC has no volume, and asks for no data.
 pub(crate) fn is_unbound(claim: &Manifest) -> bool {
-    claim.kind == "PersistentVolumeClaim" && claim.as_claim().awaits_new_volume()
+    claim.is_kind("PersistentVolumeClaim") && claim.as_claim().awaits_new_volume()
 }
 
 /// Whether no data is lost with the pods. Every voter must be known to be empty, and so must a reader whose data would go with its pod.

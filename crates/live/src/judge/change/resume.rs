@@ -3,7 +3,7 @@
 use rqchart::Manifest;
 use rqchart::internal::parts::ApplicationChange;
 use rqchart::plan::differences;
-use rqchart_core::plan::{Action, Condition, Fate, Step};
+use rqchart_core::plan::{Action, Condition, Fate, ObjectRef, Step};
 
 use super::application::awaited;
 use super::backups::first_backup;
@@ -62,12 +62,12 @@ impl Unfinished {
 /// Returns the text of a step, with the objects in other namespaces that it applies or deletes.
 fn describe(step: &Task, revision: &Revision, namespace: Option<&str>) -> String {
     let objects = |action: &Action| match action {
-        Action::Apply { .. } => revision.objects().into_iter().map(|it| (it.kind, it.name, it.namespace)).collect(),
-        Action::Delete { objects, .. } => objects.iter().cloned().map(|it| (it.kind, it.name, it.namespace)).collect(),
+        Action::Apply { .. } => revision.objects().iter().map(Manifest::reference).collect(),
+        Action::Delete { objects, .. } => objects.clone(),
         _ => Vec::new(),
     };
-    let elsewhere = |(kind, name, other): (String, String, Option<String>)| {
-        Some(format!("{kind}/{name} in {}", other.filter(|it| Some(&**it) != namespace)?))
+    let elsewhere = |object: ObjectRef| {
+        Some(format!("{object} in {}", object.namespace.as_deref().filter(|it| Some(*it) != namespace)?))
     };
     let names: Vec<_> = step.actions.iter().flat_map(objects).filter_map(elsewhere).collect();
     if names.is_empty() { step.text.clone() } else { format!("{} (also {})", step.text, names.join(", ")) }
@@ -76,7 +76,7 @@ fn describe(step: &Task, revision: &Revision, namespace: Option<&str>) -> String
 /// Whether a new plan sees all that is left to do. So other values can correct a run that waits for a broken pod.
 fn can_be_abandoned(journal: &Journal) -> bool {
     let is_visible = |action: &Action| match action {
-        Action::Patch { objects, .. } => objects.iter().all(|object| object.kind == "StatefulSet"), // a partition
+        Action::Patch { objects, .. } => objects.iter().all(|object| object.is_kind("StatefulSet")), // a partition
         Action::Delete { .. } | Action::RemoveMembers { .. } => true,
         other => !other.changes_cluster(),
     };
@@ -140,7 +140,7 @@ pub(crate) fn add_wait(revision: &mut Revision, options: &ApplyOptions) {
         if let [Action::Wait { condition: Condition::WorkloadsReady { workloads: known, .. }, .. }] = &step.actions[..]
         {
             // A Job stays complete, while other workloads can have failed since.
-            workloads.retain(|workload| !known.contains(workload) || index < journal.done && workload.kind != "Job");
+            workloads.retain(|workload| !known.contains(workload) || index < journal.done && !workload.is_kind("Job"));
         }
     }
     if !workloads.is_empty() {

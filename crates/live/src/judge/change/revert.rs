@@ -53,7 +53,7 @@ pub(crate) fn plan(
     journal: &Journal,
 ) -> Result<RevertPlan> {
     // An old Job would run again, and nobody has seen a plan that says so.
-    let (mut untouched, earlier): (Vec<_>, Vec<_>) = earlier.iter().cloned().partition(|it| it.kind == "Job");
+    let (mut untouched, earlier): (Vec<_>, Vec<_>) = earlier.iter().cloned().partition(|it| it.is_kind("Job"));
     facts.found.objects.retain(|live| untouched.iter().all(|job| !is_same(job, live)));
     let options = Options { is_direct: true, has_all_classes: facts.storage.is_some(), ..Options::default() };
     let claims = facts.found.claims.clone();

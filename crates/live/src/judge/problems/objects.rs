@@ -50,7 +50,7 @@ impl Judge<'_> {
 
     fn changed(&self, live: &Manifest) -> Option<Problem> {
         let problem = |state: &str, next| self.problem(ProblemKind::ObjectChanged, live, state, next);
-        let has_keys = ["Secret", "ConfigMap"].contains(&live.kind.as_str());
+        let has_keys = ["Secret", "ConfigMap"].contains(&live.known_kind());
         let keys = if has_keys { needed_keys(live, &self.sets) } else { Vec::new() };
         if !keys.is_empty() {
             let next = if self.is_rendered(live) { self.apply_again() } else { self.add_keys(live, &keys) };
@@ -59,7 +59,8 @@ impl Judge<'_> {
         if let Some((state, next)) = self.misleads(live) {
             return Some(problem(&state, next));
         }
-        let (number, manifest) = self.in_revision(live).filter(|(_, it)| !it.is_extra() && it.kind != "StatefulSet")?;
+        let (number, manifest) =
+            self.in_revision(live).filter(|(_, it)| !it.is_extra() && !it.is_kind("StatefulSet"))?;
         let change = differences(std::slice::from_ref(live), std::slice::from_ref(manifest)).pop()?;
         if let Some(field) = change.fields.iter().find(|field| is_vital(&change, field)) {
             return Some(problem(&format!("differs from revision {number} in {}", field.path), self.apply_again()));
@@ -78,10 +79,10 @@ impl Judge<'_> {
 
     /// Returns why a Service of the chart doesn't lead to the pods, and the advice.
     fn misleads(&self, live: &Manifest) -> Option<(String, String)> {
-        let is_own = live.kind == "Service"
+        let is_own = live.is_kind("Service")
             && !(live.is_extra() || self.is_application(live))
             && self.sets.iter().any(|set| set.release() == live.release());
-        let has_sets = self.objects.missing.iter().all(|it| it.kind != "StatefulSet");
+        let has_sets = self.objects.missing.iter().all(|it| !it.is_kind("StatefulSet"));
         let state = (is_own && has_sets).then(|| dead_end(live, &self.sets, self.pods))??;
         // The values have asked for this, as with the port of a sidecar that a webhook adds.
         if self
@@ -102,7 +103,7 @@ impl Judge<'_> {
     }
 
     fn problem(&self, id: ProblemKind, object: &Manifest, state: &str, next: String) -> Problem {
-        let (is_error, effect) = match object.kind.as_str() {
+        let (is_error, effect) = match object.known_kind() {
             "Service" if self.is_needed(object) => (true, "so pods can't find each other by their names"),
             _ if self.is_needed(object) => (true, NO_START),
             _ if object.is_extra() => (false, "although extraObjects has it"),
@@ -140,7 +141,7 @@ impl Judge<'_> {
         };
         match self.objects.revision {
             Some(_) => self.in_revision(object).is_some(),
-            None => object.kind != "Secret" || self.sets.iter().any(has_it),
+            None => !object.is_kind("Secret") || self.sets.iter().any(has_it),
         }
     }
 
@@ -197,7 +198,7 @@ impl Judge<'_> {
 }
 
 fn object_error(id: ProblemKind, object: &Manifest, state: &str, next: String) -> Problem {
-    let secret = (object.kind == "Secret").then(|| object.name.clone());
+    let secret = (object.is_kind("Secret")).then(|| object.name.clone());
     Problem { secret, ..Problem::error(id, format!("{} {state}", reference(object)), next) }
 }
 
@@ -207,7 +208,7 @@ fn mount_of<'a>(pod: &'a Manifest, secret: &Manifest) -> Option<(&'a str, &'a st
     let container =
         view.containers().find(|it| it.runs_start_script() && view.container_status(it.name()).is_running())?;
     let is_whole =
-        |source: &Value| secret.kind == "Secret" && source["secretName"] == secret.name && source["items"].is_null();
+        |source: &Value| secret.is_kind("Secret") && source["secretName"] == secret.name && source["items"].is_null();
     let volume = view.volumes().find(|volume| is_whole(&volume["secret"]))?;
     let mount = container.mounts().find(|mount| mount["name"] == volume["name"] && mount["subPath"].is_null())?;
     Some((&pod.name, container.name(), mount["mountPath"].as_str()?))

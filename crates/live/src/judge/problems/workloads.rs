@@ -17,7 +17,7 @@ pub(crate) fn find(commands: &Commands, workloads: &[SeenWorkload]) -> Vec<Probl
             State::Failed(reason) => format!("{} has failed: {reason}", workload.title()),
         };
         let object = workload.worst_pod().unwrap_or(&workload.object);
-        let name = quoted(&format!("{}/{}", object.kind.to_lowercase(), object.name));
+        let name = quoted(&format!("{}/{}", object.group_kind().resource(), object.name));
         let verb = if workload.worst_pod().and_then(failed_container).is_some() {
             "logs --all-containers"
         } else {

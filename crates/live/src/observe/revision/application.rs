@@ -150,7 +150,7 @@ impl Applied {
 
 impl HookRecord {
     fn runs(&self) -> bool {
-        matches!(&*self.hook.kind, "Job" | "Pod")
+        matches!(self.hook.known_kind(), "Job" | "Pod")
     }
 
     /// Returns the record for an action that runs a hook.

@@ -172,7 +172,7 @@ impl<'a> Source<'a> {
         self.roles
             .filter(ObjectRole::is_built_in)
             .into_iter()
-            .find(|it| it.kind == kind && it.name.strip_prefix(&self.voters.name) == Some(ending))
+            .find(|it| it.is_kind(kind) && it.name.strip_prefix(&self.voters.name) == Some(ending))
     }
 
     pub(super) fn pod(&self) -> PodView<'a> {

@@ -11,7 +11,7 @@ const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
 
 pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
     let services = || {
-        source.objects.iter().filter(|object| object.kind == "Service" && object.release() == source.voters.release())
+        source.objects.iter().filter(|object| object.is_kind("Service") && object.release() == source.voters.release())
     };
     let selects =
         |service: &Manifest, set: &Manifest| service.spec()["selector"] == set.spec()["selector"]["matchLabels"];

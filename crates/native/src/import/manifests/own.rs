@@ -34,10 +34,10 @@ pub(super) fn convert(
     let target = Target::new(instance.and_then(Value::as_str).unwrap_or(&voters.name), namespace);
     let is_alone = plain
         .iter()
-        .filter(|object| object.kind == "StatefulSet" && plan::scripts_of(object).is_some())
+        .filter(|object| object.is_kind("StatefulSet") && plan::scripts_of(object).is_some())
         .all(|set| set.release() == voters.release());
     let belongs = |object: &&Manifest| {
-        let is_observation = object.is_live() && ["Pod", "StorageClass"].contains(&object.kind.as_str());
+        let is_observation = object.is_live() && ["Pod", "StorageClass"].contains(&object.known_kind());
         // The binder follows from the CronJob.
         !is_observation
             && !object.is_binder()
@@ -53,7 +53,7 @@ pub(super) fn convert(
     // Without its Secret of users, the release has the same pods.
     let has_users =
         source.find("Secret", "-auth").is_some() || source.pod().annotation("rqchart/auth-checksum").is_some();
-    read.retain(|it| !has_users || it.kind != "Secret" || draft.0["auth"]["existingSecret"] != it.name);
+    read.retain(|it| !has_users || !it.is_kind("Secret") || draft.0["auth"]["existingSecret"] != it.name);
     if plan::was_applied(voters_in(&read, voters)) {
         // The server's defaults are among the values so far. A plan knows which fields were applied.
         let before = plan::differences(&read, &rendered);
@@ -134,13 +134,13 @@ fn read_settings(source: Source<'_>, env: &ClusterEnv<'_>, arguments: &[String])
     monitoring::read(&mut draft, source);
     pause::read(&mut draft, source, env);
     let name = &source.pod().spec()["serviceAccountName"];
-    let is_own = |it: &&Manifest| it.kind == "ServiceAccount" && *name == it.name && it.release().is_some();
+    let is_own = |it: &&Manifest| it.is_kind("ServiceAccount") && *name == it.name && it.release().is_some();
     let account = source.objects.iter().find(is_own);
     draft.set("serviceAccount", json!({ "create": account.is_some(), "name": name, "automountToken": source.pod().spec()["automountServiceAccountToken"] }));
     if let Some(account) = account {
         draft.set_metadata("serviceAccount", account, source.voters);
     }
-    let mut volumes = source.objects.iter().filter(|it| it.kind == "PersistentVolume" && it.release().is_some());
+    let mut volumes = source.objects.iter().filter(|it| it.is_kind("PersistentVolume") && it.release().is_some());
     if let Some(first) = volumes.find(|it| it.name.ends_with('0')) {
         let prefixes =
             [Some(first.name.as_str()), first.text("/spec/hostPath/path")].map(|text| text?.strip_suffix('0'));
@@ -178,7 +178,7 @@ fn add_extras(draft: &mut Draft, source: Source<'_>, base: &[Manifest], with_obj
     }
     let is_extra = |object: &&Manifest| {
         let has_secrets =
-            object.kind == "Secret" && (object.object["data"].is_object() || object.object["stringData"].is_object());
+            object.is_kind("Secret") && (object.object["data"].is_object() || object.object["stringData"].is_object());
         with_objects && !has_secrets && base.iter().all(|own| (&own.kind, &own.name) != (&object.kind, &object.name))
     };
     let extras = source.objects.iter().filter(is_extra).map(|object| object.object.clone());

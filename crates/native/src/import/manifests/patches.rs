@@ -14,7 +14,7 @@ pub(super) fn add(draft: &mut Draft, read: &[Manifest], target: &Target) -> Resu
         return Ok(());
     }
     let (applied, mut patches) = (plan::as_applied(read, &rendered), Vec::new());
-    for change in differences.iter().filter(|change| !change.fields.is_empty() && change.kind != "Secret") {
+    for change in differences.iter().filter(|change| !change.fields.is_empty() && !change.is_kind("Secret")) {
         let [old, new] = [&rendered, &applied]
             .map(|objects| objects.iter().find(|it| it.kind == change.kind && it.name == change.name));
         let mut operations = Vec::new();

@@ -136,7 +136,7 @@ pub(super) fn read_probes(draft: &mut Draft, source: Source<'_>, base: &[Manifes
         (probe, "handler") => except(probe, |key| key.ends_with("Seconds") || key.ends_with("Threshold")),
         (probe, _) => probe[key].clone(),
     };
-    let sets = base.iter().filter(|it| it.kind == "StatefulSet");
+    let sets = base.iter().filter(|it| it.is_kind("StatefulSet"));
     let pairs: Vec<_> = sets
         .filter_map(|set| source.objects.iter().find(|it| it.kind == set.kind && it.name == set.name).zip(Some(set)))
         .collect();

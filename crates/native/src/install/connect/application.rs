@@ -30,7 +30,7 @@ pub fn application(manifests: &[Manifest], user: &str) -> Option<Application> {
     let client = Client::find(manifests)?;
     let pod = client.pod;
     // The chart's own Secret has no keys for applications.
-    let is_rendered = |name: &&str| manifests.iter().any(|it| it.kind == "Secret" && it.name == *name);
+    let is_rendered = |name: &&str| manifests.iter().any(|it| it.is_kind("Secret") && it.name == *name);
     let users = pod.users_volume().secret_name().filter(|name| !is_rendered(name));
     let (address, from_secret) = (client.address(), users.zip(client_keys(user)));
     let env: Vec<Value> = match &from_secret {

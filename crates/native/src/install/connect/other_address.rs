@@ -70,5 +70,5 @@ impl OtherAddress {
 }
 
 fn has_service(objects: &[Manifest], name: &str) -> bool {
-    objects.iter().any(|object| object.kind == "Service" && object.name == name)
+    objects.iter().any(|object| object.is_kind("Service") && object.name == name)
 }

@@ -17,7 +17,7 @@ pub(super) struct Variables(HashMap<String, Option<String>>);
 /// Returns the data of the ConfigMap that a reference names.
 pub(super) fn config_map<'a>(objects: &'a [Manifest], reference: &Value) -> Option<&'a Value> {
     let name = text(reference, "/name")?;
-    Some(&objects.iter().find(|it| it.kind == "ConfigMap" && it.name == name)?.object["data"])
+    Some(&objects.iter().find(|it| it.is_kind("ConfigMap") && it.name == name)?.object["data"])
 }
 
 impl Variables {

@@ -19,7 +19,7 @@ impl Manifest {
 
     /// Returns the selector of a NetworkPolicy, a PodDisruptionBudget or a workload.
     pub(crate) fn pod_selector(&self) -> Selector<'_> {
-        Selector(&self.spec()[if self.kind == "NetworkPolicy" { "podSelector" } else { "selector" }])
+        Selector(&self.spec()[if self.is_kind("NetworkPolicy") { "podSelector" } else { "selector" }])
     }
 
     /// Returns how many of some pods a PodDisruptionBudget lets a drain evict. `None` for a percentage.
@@ -45,12 +45,12 @@ impl Manifest {
     pub(crate) fn starts_new_pods_first(&self) -> bool {
         let strategy = &self.spec()["strategy"];
         let surge = &strategy["rollingUpdate"]["maxSurge"];
-        self.kind == "Deployment" && strategy["type"] != "Recreate" && *surge != 0 && *surge != "0%"
+        self.is_kind("Deployment") && strategy["type"] != "Recreate" && *surge != 0 && *surge != "0%"
     }
 
     /// Returns the hosts of an Ingress or a route of the Gateway API. `None` for other kinds.
     pub(crate) fn route_hosts(&self) -> Option<Vec<&str>> {
-        let mut hosts: Vec<_> = match &*self.kind {
+        let mut hosts: Vec<_> = match self.known_kind() {
             "Ingress" => items(&self.spec()["rules"]).map(|rule| rule["host"].as_str().unwrap_or("*")).collect(),
             "HTTPRoute" | "GRPCRoute" | "TLSRoute" => {
                 items(&self.spec()["hostnames"]).filter_map(|it| it.as_str()).collect()

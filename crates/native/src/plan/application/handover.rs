@@ -28,7 +28,7 @@ impl ApplicationChange<'_> {
         let (replaced, changed) = (with_fate(Fate::Replaced), with_fate(Fate::Changed));
         let mut handover = Handover::default();
         let mut copies = Vec::new();
-        for (old, new) in replaced.into_iter().filter(|(old, new)| old.kind == "Deployment" && keeps_running(old, new))
+        for (old, new) in replaced.into_iter().filter(|(old, new)| old.is_kind("Deployment") && keeps_running(old, new))
         {
             if let Some(reason) = self.conflict(old, new) {
                 explain(plan, new, &format!("It stops until its new pods are ready, because {reason}"));
@@ -56,7 +56,7 @@ impl ApplicationChange<'_> {
             return Some("its strategy starts no new pod beside an old one".to_owned());
         }
         let is_exclusive = |name: &str| {
-            let mut claims = self.new.iter().chain(self.old).filter(|it| it.kind == "PersistentVolumeClaim");
+            let mut claims = self.new.iter().chain(self.old).filter(|it| it.is_kind("PersistentVolumeClaim"));
             let claim = claims.find(|claim| claim.name == name);
             claim.is_some_and(|claim| claim.as_claim().access_modes().all(|mode| mode.starts_with("ReadWriteOnce")))
         };

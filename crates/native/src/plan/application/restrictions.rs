@@ -25,8 +25,8 @@ pub(super) fn restricts_old_pods(
     hooks: &[&Manifest],
 ) -> bool {
     let workloads: Vec<_> = application.iter().filter(|it| is_workload(it)).collect();
-    if object.kind != "NetworkPolicy" || object.is_custom_resource() {
-        return !workloads.is_empty() && (KINDS.contains(&&*object.kind) || object.kind.ends_with("Policy"));
+    if !object.is_kind("NetworkPolicy") {
+        return !workloads.is_empty() && (KINDS.contains(&object.known_kind()) || object.kind.ends_with("Policy"));
     }
     // The policies of a pod add up, so only its first one in each direction takes something away.
     let is_isolated = |pod: &Manifest, direction| old.iter().any(|policy| isolates(policy, pod, direction));
@@ -42,7 +42,7 @@ fn isolates(policy: &Manifest, workload: &Manifest, direction: &str) -> bool {
         Some(_) => items(types).any(|it| it == direction),
         None => direction == "Ingress" || items(&policy.spec()["egress"]).next().is_some(),
     };
-    policy.kind == "NetworkPolicy"
+    policy.is_kind("NetworkPolicy")
         && has_direction
         && is_workload(workload)
         && policy.pod_selector().matches(PodView(workload.pod()).labels())

@@ -46,7 +46,7 @@ impl ApplicationChange<'_> {
             let goes_first = if change.change == Fate::Added {
                 !is_workload(object) || serves_database(object, &new)
             } else {
-                object.kind == "CustomResourceDefinition"
+                object.is_kind("CustomResourceDefinition")
                     || is_only_for_hooks(object)
                     || before.is_some_and(|before| passwords.needs(before, object))
             };
@@ -67,7 +67,7 @@ fn is_needed_by(workloads: &[&Manifest], object: &Manifest, objects: &[&Manifest
     };
     let is_or_binds = |binding: &Manifest| {
         let role = &binding.object["roleRef"];
-        binding.kind == object.kind && binding.name == object.name
+        binding.group_kind().is(object.group_kind()) && binding.name == object.name
             || role["kind"] == object.kind && role["name"] == object.name
     };
     workloads.iter().any(|workload| uses(workload, object)) || objects.iter().any(|it| is_or_binds(it) && grants(it))

@@ -109,6 +109,7 @@ pub(crate) fn changed_objects<'a>([old_roles, new_roles]: &[Roles<'a>; 2], versi
     };
     let changed = |manifest: &'a Manifest, fate, difference| {
         let mut change = ObjectChange::new(&manifest.kind, manifest.namespace.as_deref(), &manifest.name, fate);
+        change.group = manifest.group_kind().group.map(str::to_owned);
         change.role = role(manifest);
         Changed { manifest, change, difference }
     };
@@ -274,7 +275,7 @@ impl<'a> Comparison<'a> {
         let without_secrets = |value: Option<&Value>| value.map(|value| secrets::strip_field(entry, key, value));
         let (old, new) = (without_secrets(old), without_secrets(new));
         let is_hidden = [&old, &new].contains(&&Some(None))
-            || self.new.kind == "Secret" && path.first().is_some_and(|part| part == "data" || part == "stringData");
+            || self.new.is_kind("Secret") && path.first().is_some_and(|part| part == "data" || part == "stringData");
         self.push(path, "", &[old, new].map(|value| value.flatten().filter(|_| !is_hidden)), field, refused);
     }
 
@@ -292,7 +293,7 @@ impl<'a> Comparison<'a> {
         let mut change = FieldChange::new(&name, from.as_deref(), to.as_deref()).with_field(field);
         let place = match path {
             [data, key] if data == "data" && is_built_in_file(self.role, key) => Place::Other,
-            _ => Place::in_manifest(&self.new.kind, path),
+            _ => Place::in_manifest(self.new.known_kind(), path),
         };
         let masked = values.each_ref().map(|value| value.as_ref().map(|value| place.mask(value)));
         let has_only_names = suffix == ORDER && place == Place::Variables;

@@ -25,11 +25,11 @@ pub(super) fn is_refused(
         fields.iter().any(|field| path.strip_prefix(field).is_some_and(|rest| rest.is_empty() || rest.starts_with('.')))
     };
     let is_too_old = |(kind, field, minor): &(&str, &str, u32)| {
-        *kind == new.kind && is_below(&[field]) && (version.major, version.minor) < (1, *minor)
+        new.is_kind(kind) && is_below(&[field]) && (version.major, version.minor) < (1, *minor)
     };
-    kinds::find(&new.kind).is_some_and(|kind| is_below(kind.fixed_fields) && !is_below(kind.free_fields))
+    kinds::find(new.known_kind()).is_some_and(|kind| is_below(kind.fixed_fields) && !is_below(kind.free_fields))
         || CHANGEABLE_SINCE.iter().any(is_too_old)
-        || match new.kind.as_str() {
+        || match new.known_kind() {
             "Service" => is_refused_for_service((old, new), path, from, to),
             "Secret" | "ConfigMap" => {
                 old.object["immutable"] == true && is_below(&["data", "binaryData", "stringData", "immutable"])

@@ -37,7 +37,7 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
         return concerns;
     }
     let application = Application::read(changes, &new);
-    for old in old.into_iter().filter(|workload| workload.kind != "Job") {
+    for old in old.into_iter().filter(|workload| !workload.is_kind("Job")) {
         let new = application.new.get(&old.identity(None)).copied();
         let mut found = Vec::from_iter(application.abandoned_claims(old, new));
         if let Some(new) = new {
@@ -54,7 +54,7 @@ impl<'a, 'c> Application<'a, 'c> {
     fn read(changes: &'c Changes<'a>, workloads: &[&'a Manifest]) -> Self {
         let [old, new] = changes.sides.objects();
         let old = by_identity(old);
-        let lasting = workloads.iter().copied().filter(|it| it.kind != "Job");
+        let lasting = workloads.iter().copied().filter(|it| !it.is_kind("Job"));
         let added = lasting.clone().filter(|it| !old.contains_key(&it.identity(None)));
         let mounts = |it: &'a Manifest| claims(it).into_iter().map(|claim| (it.namespace.as_deref(), claim));
         let target = |it: &'a Manifest| Some((it.namespace.as_deref(), it.scale_target_kind(), it.scale_target()?));
@@ -104,7 +104,7 @@ impl<'a, 'c> Application<'a, 'c> {
     }
 
     fn old_configuration(&self, old: &Manifest, new: &'a Manifest) -> Option<Concern> {
-        if new.kind == "CronJob" || self.changes_pods(new) || !keeps_running(old, new) {
+        if new.is_kind("CronJob") || self.changes_pods(new) || !keeps_running(old, new) {
             return None;
         }
         let changed_file = |(kind, name)| {
@@ -159,7 +159,7 @@ impl<'a, 'c> Application<'a, 'c> {
         if self.is_direct {
             concern.remedy = Remedy::KeepReplicas(new.reference());
         }
-        Some(if new.kind == "StatefulSet" { concern.unless(&[ConsequenceKind::AutoscalerTakesOver]) } else { concern })
+        Some(if new.is_kind("StatefulSet") { concern.unless(&[ConsequenceKind::AutoscalerTakesOver]) } else { concern })
     }
 }
 

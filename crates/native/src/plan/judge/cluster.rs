@@ -81,7 +81,7 @@ fn partition_left(live: &Manifest, old: &Manifest, new: &Manifest) -> Option<Con
 }
 
 fn sets(objects: &[Manifest]) -> impl Iterator<Item = &Manifest> {
-    objects.iter().filter(|object| object.kind == "StatefulSet")
+    objects.iter().filter(|object| object.is_kind("StatefulSet"))
 }
 
 impl RunningSet<'_> {
@@ -92,7 +92,7 @@ impl RunningSet<'_> {
 }
 
 fn reference(object: &Manifest) -> String {
-    format!("{}/{}", object.kind, object.name)
+    object.reference().to_string()
 }
 
 /// Returns one text for objects and their states, in which objects with the same state are listed together: `a, b (missing); c (…)`.

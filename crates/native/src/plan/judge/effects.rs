@@ -153,7 +153,7 @@ fn leaves_database_alone(
     used: &HashSet<Identity<'_>>,
 ) -> bool {
     // A Secret that no pod uses may be for the database's Ingress or issuer.
-    let is_understood = matches(UNDERSTOOD, &manifest.kind) || used.contains(&manifest.identity(None));
+    let is_understood = matches(UNDERSTOOD, manifest.known_kind()) || used.contains(&manifest.identity(None));
     is_understood
         && change.role.is_some_and(|role| !role.is_database())
         && !scope.versions(manifest).any(|it| scope.reaches_nodes(it))
@@ -191,7 +191,7 @@ impl ObjectEffects<'_> {
         let Difference { key, old, new, parts } = difference;
         let (manifest, scope) = (self.changed.manifest, self.scope);
         let field = Field { key, old: *old, new: *new, manifest, hazards: &self.changed.change.hazards, scope };
-        let effect = match table::find(&manifest.kind, place, &field) {
+        let effect = match table::find(manifest.known_kind(), place, &field) {
             Lookup::Entry(Judge::Always(effect)) => effect.clone(),
             Lookup::Entry(Judge::OneOf(words)) => {
                 harmless_if(new.is_none() || field.new_text().is_some_and(|word| matches(words, word)))
@@ -281,7 +281,7 @@ impl ObjectEffects<'_> {
                 _ => format!("rqchart can't tell the effect of changing {}", named(paths)),
             };
             concern(ConsequenceKind::UnknownEffect, message, Remedy::OnePodFirst).unless(kinds).leaving_disks_alone(
-                self.changed.manifest.kind == "Certificate" || paths.iter().all(|it| is_about_access(it)),
+                self.changed.manifest.is_kind("Certificate") || paths.iter().all(|it| is_about_access(it)),
             )
         });
         losses.chain(late).chain(open).collect()

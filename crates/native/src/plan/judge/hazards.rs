@@ -48,7 +48,7 @@ pub(super) fn find(changes: &Changes<'_>) -> Vec<Vec<Hazard>> {
 
 /// Returns whether an object is a StatefulSet of this chart.
 fn is_ours(manifest: &Manifest) -> bool {
-    manifest.kind == "StatefulSet" && manifest.as_set().rqlite_container().runs_start_script()
+    manifest.is_kind("StatefulSet") && manifest.as_set().rqlite_container().runs_start_script()
 }
 
 /// Returns the objects that pods need.
@@ -68,7 +68,7 @@ fn used_objects(objects: &[Manifest]) -> HashSet<Identity<'_>> {
 fn used_below_partitions<'a>(sides: &'a Sides<'_>) -> HashSet<Identity<'a>> {
     let old = by_identity(&sides.old.objects);
     let mut used = HashSet::new();
-    for set in sides.new.objects.iter().filter(|object| object.kind == "StatefulSet") {
+    for set in sides.new.objects.iter().filter(|object| object.is_kind("StatefulSet")) {
         let Some(partition @ 1..) = set.as_set().partition() else { continue };
         let pods = sides.cluster.pods(set).into_iter().flat_map(|pods| pods.range(..partition)).map(|(_, pod)| *pod);
         let needed = pods.chain(old.get(&set.identity(None)).copied()).flat_map(|it| needed_objects(it.pod()));

@@ -44,12 +44,12 @@ fn findings<'a>(objects: impl IntoIterator<Item = &'a Manifest>) -> Vec<(&'a Man
 /// Returns whether a finding means that the release can't work.
 fn stops(manifest: &Manifest, finding: &Diagnostic) -> bool {
     let is_unreachable = matches!(finding.code, Code::SelectorMismatch | Code::DanglingReference)
-        && matches!(manifest.kind.as_str(), "Service" | "StatefulSet");
+        && matches!(manifest.known_kind(), "Service" | "StatefulSet");
     finding.severity == Severity::Error || finding.code == Code::BlockedPort || is_unreachable && !manifest.is_extra()
 }
 
 fn concern(manifest: &Manifest, MaskedFinding { diagnostic: finding, summary, .. }: &MaskedFinding) -> Concern {
-    let object = format!("{}/{}", manifest.kind, manifest.name);
+    let object = manifest.reference().to_string();
     let remedy = if stops(manifest, finding) {
         Remedy::Stop(format!("correct {object}"))
     } else {

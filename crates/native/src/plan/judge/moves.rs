@@ -24,11 +24,11 @@ const FEATURES: [(&str, &str, &str); 7] = [
 
 pub(super) fn concerns<'a>(sides: &'a Sides<'_>) -> Vec<(&'a Manifest, Concern)> {
     let [old, new] = sides.objects();
-    let is_ours = |set: &&Manifest| set.kind == "StatefulSet" && scripts_of(set).is_some();
+    let is_ours = |set: &&Manifest| set.is_kind("StatefulSet") && scripts_of(set).is_some();
     let is_replaced = |set: &&Manifest| {
         let container = set.as_set().rqlite_container();
-        let stays = || new.iter().any(|other| (&other.kind, &other.name) == (&set.kind, &set.name) && !is_ours(&other));
-        ["StatefulSet", "Deployment"].contains(&set.kind.as_str())
+        let stays = || new.iter().any(|other| other.is_kind(&set.kind) && other.name == set.name && !is_ours(&other));
+        ["StatefulSet", "Deployment"].contains(&set.known_kind())
             && !container.runs_start_script()
             && is_rqlite_image(container.image())
             && !stays()
@@ -49,7 +49,7 @@ pub(super) fn concerns<'a>(sides: &'a Sides<'_>) -> Vec<(&'a Manifest, Concern)>
         let message = format!("in the old cluster {meaning}, but not in the new one. To keep that, set {setting}");
         (voters, Concern::new(kind, format!("StatefulSet/{}", voters.name), message, Remedy::None))
     };
-    let deployments = replaced.iter().filter(|(set, line)| set.kind == "Deployment" && line.starts > 0);
+    let deployments = replaced.iter().filter(|(set, line)| set.is_kind("Deployment") && line.starts > 0);
     lost.map(concern).chain(deployments.map(|(set, _)| (voters, copy_by_hand(set)))).collect()
 }
 

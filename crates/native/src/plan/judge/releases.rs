@@ -39,7 +39,7 @@ pub(super) fn split<'a>(changes: Changes<'a>, concerns: Vec<(&'a Manifest, Conce
     let names = (clusters(&sides.old.state).max(clusters(&sides.new.state)) > 1).then(|| Names::new(old, new));
     let all = names.as_ref().map(|_| changes.objects.iter().map(|changed| changed.change.clone()).collect());
     let mut releases = Releases { names, positions: HashMap::new(), list: Vec::new() };
-    let is_set = |manifest: &&Manifest| manifest.kind == "StatefulSet";
+    let is_set = |manifest: &&Manifest| manifest.is_kind("StatefulSet");
     for (manifest, set) in new.iter().filter(is_set).zip(&sides.new.state.sets) {
         let release = releases.find(manifest);
         release.new.sets.push(set.clone());
@@ -95,7 +95,7 @@ impl ReleaseChange<'_> {
         let found = left_claims::judge(left, new);
         self.context.concerns.extend(found.concerns);
         let Some(DeletedRelease { voters, replicas, settings, hazards }) = found.release else { return };
-        let is_new_set = |it: &&mut ObjectChange| it.kind == "StatefulSet" && it.name == voters.name;
+        let is_new_set = |it: &&mut ObjectChange| it.is_kind("StatefulSet") && it.name == voters.name;
         if let Some(set) = self.changes.iter_mut().find(is_new_set) {
             set.hazards.extend(hazards);
         }
@@ -139,7 +139,7 @@ impl<'a> Names<'a> {
     fn new(old: &'a [Manifest], new: &'a [Manifest]) -> Self {
         let mut names = Self { new: by_identity(new), clusters: HashMap::new() };
         for (side, objects) in [old, new].into_iter().enumerate() {
-            for map in objects.iter().filter(|object| object.kind == "ConfigMap") {
+            for map in objects.iter().filter(|object| object.is_kind("ConfigMap")) {
                 names.clusters.entry(names.instance(map)).or_default()[side].extend(RenderedRelease::find(map));
             }
         }

@@ -99,7 +99,7 @@ pub const TOOL_MARKS: &[&str] = &[
 
 /// Returns whether this module has the defaults of an object's kind: the built-in kinds that the chart renders.
 pub(super) fn are_known(object: &Manifest) -> bool {
-    kinds::find(&object.kind).is_some_and(|kind| kind.in_chart && kind.group == object.api_group())
+    kinds::find(object.known_kind()).is_some_and(|kind| kind.in_chart && kind.group == object.api_group())
 }
 
 /// Returns whether a field of a claim template, such as `spec.volumeMode`, only spells out its default.

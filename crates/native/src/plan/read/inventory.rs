@@ -24,7 +24,7 @@ pub fn kinds(expected: &[Manifest]) -> Vec<(String, &str)> {
     let built_in = kinds::all().filter(|kind| kind.in_chart).map(|kind| (api_version(kind), kind.name));
     let optional = OPTIONAL_APIS.iter().map(|api| (api.api_version.to_owned(), api.kind));
     let mut all: Vec<_> = built_in.chain(optional).collect();
-    for object in expected.iter().filter(|object| !kinds::find(&object.kind).is_some_and(|kind| kind.in_chart)) {
+    for object in expected.iter().filter(|object| !kinds::find(object.known_kind()).is_some_and(|kind| kind.in_chart)) {
         let kind = (object.text("/apiVersion").unwrap_or_default().to_owned(), object.kind.as_str());
         if !all.contains(&kind) {
             all.push(kind);
@@ -81,7 +81,7 @@ pub fn ownership(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
             let is_distinct = object.has_rqlite_label() || marks.1.is_some() || marks.2;
             is_distinct && relabelled.get(&object.release()).is_some_and(|sets| sets.contains(&marks))
         };
-        let is_disk = object.kind == "PersistentVolumeClaim"
+        let is_disk = object.is_kind("PersistentVolumeClaim")
             && object.has_rqlite_label()
             && split_ordinal(&object.name).is_some();
         claimed_from.is_none_or(|place| homes.contains(&place))
@@ -139,10 +139,7 @@ pub const ONLY_LABELLED: &str =
 
 /// Returns the arguments with which kubectl deletes an object, without its namespace.
 pub fn delete_arguments(object: &Manifest) -> String {
-    let kind = object.kind.to_lowercase();
-    // Kinds of different groups can have the same name.
-    let resource = if object.is_custom_resource() { format!("{kind}.{}", object.api_group()) } else { kind };
-    format!("delete {} {}", quoted(&resource), quoted(&object.name))
+    format!("delete {} {}", quoted(&object.group_kind().resource()), quoted(&object.name))
 }
 
 /// The objects from a cluster that have the label of a release of this chart, but that a plan must not delete.
@@ -158,7 +155,7 @@ pub(super) fn protected_objects<'a>(
     new: &[Manifest],
     namespace: Option<&'a str>,
 ) -> Protected<'a> {
-    let with_sets: HashSet<_> = old.iter().filter(|it| it.kind == "StatefulSet").map(Manifest::release).collect();
+    let with_sets: HashSet<_> = old.iter().filter(|it| it.is_kind("StatefulSet")).map(Manifest::release).collect();
     let installed = new.iter().filter(|set| !with_sets.contains(&set.release()));
     let sets = old.iter().filter(|set| set.is_live()).chain(installed).filter(|set| scripts_of(set).is_some());
     let releases: HashSet<_> = sets.filter_map(Manifest::release).collect();

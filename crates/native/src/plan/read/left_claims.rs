@@ -35,7 +35,7 @@ pub(crate) struct Note {
 /// Returns the name of each claim with the voters' data, and its note. `objects` are those of the release that is deleted.
 pub fn notes(objects: &[Manifest], time: &str) -> Vec<(String, String)> {
     let (members, mut notes) = (Members::read(objects), Vec::new());
-    for (object, set) in objects.iter().filter(|object| object.kind == "StatefulSet").zip(sets::read(objects).sets) {
+    for (object, set) in objects.iter().filter(|object| object.is_kind("StatefulSet")).zip(sets::read(objects).sets) {
         let SetRole::Voters { max_voters } = set.role else { continue };
         let Some(replicas) = members.count(object).filter(|_| set.has_claims()) else { continue };
         let sqlite = Sqlite::read(object.as_set().rqlite_container());
@@ -59,7 +59,7 @@ pub fn notes(objects: &[Manifest], time: &str) -> Vec<(String, String)> {
 
 /// Returns whether a claim has a note.
 pub fn has_note(claim: &Manifest) -> bool {
-    claim.kind == "PersistentVolumeClaim" && claim.annotation(NOTE).is_some()
+    claim.is_kind("PersistentVolumeClaim") && claim.annotation(NOTE).is_some()
 }
 
 /// A claim of a database that may have data.
@@ -93,16 +93,16 @@ impl<'a> LeftClaims<'a> {
             }
             left.by_set.entry((place(claim), set)).or_default().push(Disk { claim, ordinal, note });
         }
-        for set in old.iter().filter(|object| object.kind == "StatefulSet") {
+        for set in old.iter().filter(|object| object.is_kind("StatefulSet")) {
             left.by_set.remove(&(place(set), set.name.as_str()));
         }
         left.by_set.values_mut().for_each(|disks| disks.sort_by_key(|disk| disk.ordinal));
         left.new =
-            new.iter().filter(|it| it.kind == "StatefulSet").map(|set| ((place(set), &*set.name), set)).collect();
+            new.iter().filter(|it| it.is_kind("StatefulSet")).map(|set| ((place(set), &*set.name), set)).collect();
         left
     }
 }
 
 fn may_have_data(claim: &Manifest) -> bool {
-    claim.kind == "PersistentVolumeClaim" && claim.is_live() && !claim.as_claim().awaits_new_volume()
+    claim.is_kind("PersistentVolumeClaim") && claim.is_live() && !claim.as_claim().awaits_new_volume()
 }

@@ -30,7 +30,7 @@ pub fn missing_objects(objects: &[Manifest]) -> Vec<MissingObject> {
     let release = release_namespace(objects);
     let config_maps: HashSet<_> = objects
         .iter()
-        .filter(|it| it.kind == "ConfigMap")
+        .filter(|it| it.is_kind("ConfigMap"))
         .map(|it| (namespace_of(it, release), it.name.as_str()))
         .collect();
     let missing = |set: &Manifest| {
@@ -42,7 +42,7 @@ pub fn missing_objects(objects: &[Manifest]) -> Vec<MissingObject> {
             source: set.template.clone(),
         })
     };
-    objects.iter().filter(|object| object.kind == "StatefulSet").filter_map(missing).collect()
+    objects.iter().filter(|object| object.is_kind("StatefulSet")).filter_map(missing).collect()
 }
 
 /// A StatefulSet that isn't among the objects, although the scripts of its pods are.
@@ -64,7 +64,7 @@ pub struct MissingSet {
 pub fn missing_sets(objects: &[Manifest]) -> Vec<MissingSet> {
     let namespace = release_namespace(objects);
     let mut users = HashMap::<_, Vec<_>>::new();
-    for set in objects.iter().filter(|object| object.kind == "StatefulSet") {
+    for set in objects.iter().filter(|object| object.is_kind("StatefulSet")) {
         if let Some(scripts) = scripts_of(set) {
             users.entry((namespace_of(set, namespace), scripts)).or_default().push(set.name.as_str());
         }
@@ -81,7 +81,7 @@ pub fn missing_sets(objects: &[Manifest]) -> Vec<MissingSet> {
             source: map.template.clone(),
         })
     };
-    objects.iter().filter(|object| object.kind == "ConfigMap").filter_map(missing).collect()
+    objects.iter().filter(|object| object.is_kind("ConfigMap")).filter_map(missing).collect()
 }
 
 /// Returns the namespace of an object. `release` is that of objects without one.

@@ -34,10 +34,10 @@ const MANAGED_BY: &str = "/metadata/labels/app.kubernetes.io~1managed-by";
 /// is not seen if the new object leaves it out.
 pub(crate) fn normalize_old(old: &[Manifest], new: &[Manifest], namespace: Option<&str>) -> Vec<Manifest> {
     let releases: HashSet<_> =
-        new.iter().chain(old.iter().filter(|it| it.kind == "StatefulSet")).filter_map(Manifest::release).collect();
+        new.iter().chain(old.iter().filter(|it| it.is_kind("StatefulSet"))).filter_map(Manifest::release).collect();
     let new = by_identity(new);
     // Objects that only show the state of the cluster. They are not removed if the new objects lack them.
-    let is_observation = |manifest: &Manifest| match manifest.kind.as_str() {
+    let is_observation = |manifest: &Manifest| match manifest.known_kind() {
         "Pod" | "StorageClass" => true,
         "PersistentVolume" => manifest.release().is_none_or(|release| !releases.contains(release)),
         // A claim whose template or StatefulSet is gone.
@@ -93,10 +93,10 @@ pub fn generated(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
     let has_owner = move |manifest: &Manifest| owner_kinds(manifest).any(|kind| !installers.contains(&kind));
     // The claims of a StatefulSet have no owner unless they are deleted with it. Their names show where they belong.
     let prefixes: HashSet<String> =
-        objects.iter().filter(|object| object.kind == "StatefulSet").flat_map(claim_prefixes).collect();
+        objects.iter().filter(|object| object.is_kind("StatefulSet")).flat_map(claim_prefixes).collect();
     let is_claim_of_set = move |manifest: &Manifest| {
         let prefix = split_ordinal(&manifest.name);
-        manifest.kind == "PersistentVolumeClaim" && prefix.is_some_and(|(prefix, _)| prefixes.contains(prefix))
+        manifest.is_kind("PersistentVolumeClaim") && prefix.is_some_and(|(prefix, _)| prefixes.contains(prefix))
     };
     move |manifest| manifest.is_live() && (has_owner(manifest) || is_claim_of_set(manifest))
 }
@@ -133,7 +133,7 @@ fn without_defaults(manifest: &Manifest, new: Option<&Manifest>) -> Value {
             label.clone_from(new);
         }
     }
-    if manifest.kind == "Secret" { with_string_data(object, new) } else { object }
+    if manifest.is_kind("Secret") { with_string_data(object, new) } else { object }
 }
 
 /// Removes the status, which `kubectl apply` doesn't change.

@@ -20,7 +20,7 @@ impl<'a> Owners<'a> {
 
     /// Adds the owners of a StatefulSet, unless an earlier one has had some.
     pub(crate) fn add(&self, set: &Manifest, context: &mut Context) {
-        let Some(read) = self.0.get(&set.identity(None)).filter(|read| read.kind == "StatefulSet") else { return };
+        let Some(read) = self.0.get(&set.identity(None)).filter(|read| read.is_kind("StatefulSet")) else { return };
         context.helm = context.helm.take().or_else(|| helm_release(read));
         context.gitops = context.gitops.take().or_else(|| gitops(read).filter(|_| read.is_live()));
     }
@@ -44,7 +44,7 @@ impl<'a> Owners<'a> {
 
 /// Returns the Helm release that owns an object, if that is a StatefulSet from a cluster.
 pub fn helm_release(object: &Manifest) -> Option<HelmRelease> {
-    let name = object.annotation("meta.helm.sh/release-name").filter(|_| object.kind == "StatefulSet")?;
+    let name = object.annotation("meta.helm.sh/release-name").filter(|_| object.is_kind("StatefulSet"))?;
     Some(HelmRelease::new(name, object.annotation("meta.helm.sh/release-namespace").or(object.namespace.as_deref())?))
 }
 

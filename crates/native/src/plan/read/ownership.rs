@@ -208,7 +208,7 @@ impl Ownership {
     /// Returns whether a PVC seems to come from a StatefulSet of the release that is gone.
     pub fn is_left_claim(&self, claim: &Manifest) -> bool {
         let is_labelled = claim.release() == Some(&self.release) && (claim.has_rqlite_label() || has_note(claim));
-        claim.kind == "PersistentVolumeClaim"
+        claim.is_kind("PersistentVolumeClaim")
             && split_ordinal(&claim.name).is_some()
             && (is_labelled || self.has_mark(claim))
     }
@@ -216,12 +216,12 @@ impl Ownership {
     /// Returns `Kind/name`, with the namespace if that isn't the release's.
     pub fn describe(&self, object: &Manifest) -> String {
         let other = object.namespace.as_ref().filter(|it| **it != self.namespace);
-        format!("{}/{}{}", object.kind, object.name, other.map_or_else(String::new, |it| format!(" in {it}")))
+        format!("{}{}", object.reference(), other.map_or_else(String::new, |it| format!(" in {it}")))
     }
 
     /// Whether the manifests have a StatefulSet of a database, and it was rendered for the same release.
     fn is_expected(&self, database: &Database) -> bool {
-        self.expected().filter(|it| it.kind == "StatefulSet" && self.is_inside(it)).any(|set| {
+        self.expected().filter(|it| it.is_kind("StatefulSet") && self.is_inside(it)).any(|set| {
             database.has_set(&set.name)
                 && (set.release() == database.label.as_deref()
                     || selected_release(set).is_some() && selected_release(set) == database.rendered_for.as_deref())
@@ -241,7 +241,7 @@ impl Ownership {
     }
 
     fn live_sets(&self) -> impl Iterator<Item = &Manifest> {
-        self.live.iter().filter(|it| it.kind == "StatefulSet")
+        self.live.iter().filter(|it| it.is_kind("StatefulSet"))
     }
 
     /// Returns the StatefulSets of the release's database in the cluster.

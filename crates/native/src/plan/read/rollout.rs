@@ -11,7 +11,7 @@ pub(crate) fn stopped_updates<'a>(
     objects: &'a [Manifest],
     namespace: Option<&'a str>,
 ) -> HashMap<Identity<'a>, String> {
-    let sets = objects.iter().filter(|object| object.kind == "StatefulSet");
+    let sets = objects.iter().filter(|object| object.is_kind("StatefulSet"));
     sets.filter_map(|set| Some((set.identity(namespace), stopped_at(set)?))).collect()
 }
 

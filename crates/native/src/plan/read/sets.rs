@@ -14,7 +14,7 @@ use crate::releases::rendered_release::{Affixes, RenderedRelease};
 /// Reads the state of a release from its objects, wherever they come from.
 pub fn read(objects: &[Manifest]) -> State {
     let surroundings = Surroundings::read(objects);
-    let sets = objects.iter().filter(|object| object.kind == "StatefulSet").map(|set| read_set(set, &surroundings));
+    let sets = objects.iter().filter(|object| object.is_kind("StatefulSet")).map(|set| read_set(set, &surroundings));
     let mut sets: Vec<_> = sets.collect();
     // Only the leader removes members, and only a voter can lead. So the voters' settings hold for the readers.
     let mut graces = HashMap::new();
@@ -53,7 +53,7 @@ impl<'o> Surroundings<'o> {
         let (mut scaled, mut pruned) = (HashSet::new(), HashSet::new());
         for object in objects {
             let namespace = object.namespace.as_deref();
-            match object.kind.as_str() {
+            match object.known_kind() {
                 "ConfigMap" => {
                     if let Some(release) = RenderedRelease::find(object) {
                         for set in release.readers().into_iter().chain([release.voters()]) {

@@ -42,7 +42,7 @@ pub(super) struct Databases<'a> {
 impl<'a> Databases<'a> {
     pub(super) fn read(objects: &'a [Manifest], namespace: Option<&'a str>) -> Self {
         let mut this = Self { namespace, ..Self::default() };
-        objects.iter().filter(|it| it.kind == "ConfigMap").for_each(|object| this.add_scripts(object));
+        objects.iter().filter(|it| it.is_kind("ConfigMap")).for_each(|object| this.add_scripts(object));
         objects.iter().filter(|it| it.pod_template().is_some()).for_each(|object| this.add_workload(object));
         let known_role = |object: &'a Manifest| this.known.get(&this.key(object)).copied();
         for (service, role) in services::find(objects, namespace, known_role) {
@@ -52,7 +52,7 @@ impl<'a> Databases<'a> {
     }
 
     fn key(&self, object: &'a Manifest) -> Key<'a> {
-        self.key_beside(object, &object.kind, &object.name)
+        self.key_beside(object, object.known_kind(), &object.name)
     }
 
     /// Returns the key of another object in the namespace of this one.
@@ -121,7 +121,7 @@ impl<'a> Databases<'a> {
         if !object.has_database_labels() {
             return None;
         }
-        let is_part = match &*object.kind {
+        let is_part = match object.known_kind() {
             _ if self.official.contains(&object.release()) && !object.is_from_chart() => true,
             "PersistentVolume" => true,
             "ServiceAccount" => self.use_object(object) || self.is_left_over(object),
@@ -142,7 +142,7 @@ impl<'a> Databases<'a> {
             return self.fixed_names.contains(&self.key(object));
         }
         // Without the scripts, the first part of the names is unknown.
-        let mut suffixes = FIXED_NAMES.iter().filter(|(kind, _)| *kind == object.kind).flat_map(|(_, all)| *all);
+        let mut suffixes = FIXED_NAMES.iter().filter(|(kind, _)| object.is_kind(kind)).flat_map(|(_, all)| *all);
         suffixes.any(|suffix| object.name.contains(suffix))
     }
 
@@ -150,7 +150,7 @@ impl<'a> Databases<'a> {
     fn is_configuration(&self, object: &'a Manifest) -> bool {
         let key = self.key(object);
         let has_file = |file: &str| ["data", "stringData"].iter().any(|field| object.object[field][file].is_string());
-        let has_files = match &*object.kind {
+        let has_files = match object.known_kind() {
             "ConfigMap" => {
                 let is_for_exporter = object.text("/data/config.yml").is_some_and(|text| text.contains(METRICS));
                 is_for_exporter || ["backup.json", "restore.json", "cdc.json"].into_iter().any(has_file)
@@ -164,7 +164,7 @@ impl<'a> Databases<'a> {
     /// Whether the content of an object refers to a database: to its pods, its Services, its Secrets or its metrics.
     fn is_about_database(&self, object: &'a Manifest) -> bool {
         let is_known = |kind, name| self.known.contains_key(&self.key_beside(object, kind, name));
-        match &*object.kind {
+        match object.known_kind() {
             "Secret" => false,
             "ConfigMap" => object.data().values().any(|it| it.as_str().is_some_and(|text| text.contains(METRICS))),
             "PrometheusRule" => {

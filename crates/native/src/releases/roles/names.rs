@@ -81,8 +81,8 @@ impl<'a> Database<'a> {
         if object.namespace.as_ref().zip(self.home.namespace.as_ref()).is_some_and(|(own, home)| own != home) {
             return false;
         }
-        let is_service = object.kind == "Service";
-        let is_account = object.kind == "ServiceAccount" && self.account == Some(&object.name);
+        let is_service = object.is_kind("Service");
+        let is_account = object.is_kind("ServiceAccount") && self.account == Some(&object.name);
         if is_account || is_service && self.services.contains(&object.name) {
             return true;
         }
@@ -94,6 +94,6 @@ impl<'a> Database<'a> {
             .rsplit_once('-')
             .is_some_and(|(set, ordinal)| ["", "-readers"].contains(&set) && ordinal.parse::<u32>().is_ok());
         let mut known = FIXED_NAMES.iter().chain(OTHER_NAMES);
-        is_service && is_of_pod || known.any(|(kind, suffixes)| *kind == object.kind && suffixes.contains(&suffix))
+        is_service && is_of_pod || known.any(|(kind, suffixes)| object.is_kind(kind) && suffixes.contains(&suffix))
     }
 }

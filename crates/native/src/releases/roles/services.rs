@@ -23,13 +23,13 @@ pub(super) fn find<'a>(
 ) -> Vec<(&'a Manifest, ObjectRole)> {
     let namespace_of = |object: &'a Manifest| object.namespace.as_deref().or(namespace);
     let mut sets = HashMap::<_, Workloads<'_>>::new();
-    for set in objects.iter().filter(|it| it.kind == "StatefulSet" && known_role(it).is_some()) {
+    for set in objects.iter().filter(|it| it.is_kind("StatefulSet") && known_role(it).is_some()) {
         sets.entry(namespace_of(set)).or_default().add(set);
     }
 
     let mut found = Vec::new();
     let mut candidates = BTreeMap::<_, Vec<_>>::new();
-    for service in objects.iter().filter(|object| object.kind == "Service") {
+    for service in objects.iter().filter(|object| object.is_kind("Service")) {
         let selector = entries(&service.spec()["selector"]);
         let selected = sets.get(&namespace_of(service)).map(|sets| selected_sets(sets, selector)).unwrap_or_default();
         let leads_to_pods = !selected.is_empty() || is_built_in_selector(service, selector);

@@ -70,7 +70,7 @@ impl<'a> Checker<'a> {
     pub(super) fn new(manifests: &'a [Manifest], outside: Outside<'a>) -> Self {
         let mut objects = Index::default();
         for manifest in manifests {
-            objects.add(&manifest.kind, &manifest.name, manifest);
+            objects.add(manifest.known_kind(), &manifest.name, manifest);
         }
         let created_secrets = manifests.iter().filter_map(created_secret).collect();
         Self {
@@ -178,7 +178,7 @@ impl<'a> Checker<'a> {
 
 /// Returns the name of the Secret that a controller creates for an object.
 fn created_secret(manifest: &Manifest) -> Option<&str> {
-    match manifest.kind.as_str() {
+    match manifest.known_kind() {
         "Certificate" => manifest.text("/spec/secretName"),
         "ExternalSecret" => manifest.text("/spec/target/name").or(Some(&manifest.name)),
         "SealedSecret" => Some(&manifest.name),

@@ -165,17 +165,17 @@ impl Finished {
         let mut checker = Checker::new(manifests, Outside::Cluster(cluster));
         for manifest in manifests {
             let version = text(&manifest.object, "/apiVersion").unwrap_or_default();
-            let is_optional = OPTIONAL_APIS.iter().any(|api| api.kind == manifest.kind);
+            let is_optional = OPTIONAL_APIS.iter().any(|api| manifest.is_kind(api.kind));
             if is_optional && !api_versions.has(version, &manifest.kind) {
                 checker.error(Code::ApiMissing, manifest, &format!("the cluster doesn't offer {version}"));
             }
             checker.check_manifest(manifest);
             checker.check_old_names(manifest);
-            if manifest.kind == "StatefulSet" {
+            if manifest.is_kind("StatefulSet") {
                 checker.check_flags(manifest);
                 checker.check_policies(manifest);
             }
-            let in_fields = schema::lint_object(&manifest.kind, &manifest.object);
+            let in_fields = schema::lint_object(manifest.known_kind(), &manifest.object);
             checker.findings.extend(in_fields.into_iter().map(|finding| ObjectFinding::in_field(manifest, finding)));
         }
         let findings = std::mem::take(&mut checker.findings);

@@ -26,7 +26,7 @@ pub(super) fn check(manifests: &[Manifest]) -> Vec<Finding> {
         unusable.insert((&*issuer.kind, issuer.namespace.as_deref(), &*issuer.name), (issuer, why));
     }
     let secrets = if unusable.is_empty() { HashSet::new() } else { secrets_of_rqlited(manifests) };
-    let findings = own().filter(|manifest| manifest.kind == "Certificate").filter_map(|certificate| {
+    let findings = own().filter(|manifest| manifest.is_kind("Certificate")).filter_map(|certificate| {
         let (field, namespace) = (|name| certificate.text(name), certificate.namespace.as_deref());
         let is_external = field("/spec/issuerRef/group").is_some_and(|group| group != "cert-manager.io");
         if is_external || !secrets.contains(&(namespace, field("/spec/secretName")?)) {

@@ -23,7 +23,7 @@ impl<'a> Checker<'a> {
         if let Some(pod) = manifest.pod_template() {
             self.check_pod_template(manifest, PodView(pod));
         }
-        match manifest.kind.as_str() {
+        match manifest.known_kind() {
             "Service" => self.check_service(manifest),
             "PodDisruptionBudget" => self.check_budget(manifest),
             "NetworkPolicy" => _ = self.selected_by(manifest),
@@ -37,7 +37,7 @@ impl<'a> Checker<'a> {
 
     /// A chart's own templates get the same check in another place, which knows their lines.
     pub(super) fn check_extra_fields(&mut self, manifest: &Manifest) {
-        let warnings = manifest.is_extra().then(|| schema::lint_object(&manifest.kind, &manifest.object));
+        let warnings = manifest.is_extra().then(|| schema::lint_object(manifest.known_kind(), &manifest.object));
         for warning in warnings.into_iter().flatten() {
             let path = format!("{}{}", manifest.path, warning.path);
             self.findings.push(ObjectFinding::complete(Diagnostic { path, ..warning }.into()));
@@ -46,7 +46,7 @@ impl<'a> Checker<'a> {
 
     /// Compares a patched object of the database with Kubernetes' schema.
     pub(super) fn check_patched_fields(&mut self, manifest: &Manifest) {
-        for warning in schema::lint_object(&manifest.kind, &manifest.object) {
+        for warning in schema::lint_object(manifest.known_kind(), &manifest.object) {
             let warning = Diagnostic { path: manifest.path.clone(), message: with_field(&warning), ..warning };
             self.findings.push(ObjectFinding::complete(Finding::from(warning).about(&manifest.kind, &manifest.name)));
         }
@@ -83,10 +83,10 @@ impl<'a> Checker<'a> {
         const MAX_ANNOTATIONS: usize = 1 << 18;
         let texts = |field: &str| map(&manifest.object, field).iter();
         let length = |(_, text): (&String, &Value)| text.as_str().map_or(0, str::len);
-        if ["ConfigMap", "Secret"].contains(&manifest.kind.as_str()) {
+        if ["ConfigMap", "Secret"].contains(&manifest.known_kind()) {
             let base64 = texts("/data").chain(texts("/binaryData")).map(length).sum::<usize>();
             // Only these are encoded in a manifest.
-            let encoded = if manifest.kind == "Secret" { base64 } else { texts("/binaryData").map(length).sum() };
+            let encoded = if manifest.is_kind("Secret") { base64 } else { texts("/binaryData").map(length).sum() };
             let size = base64 - encoded / 4 + texts("/stringData").map(length).sum::<usize>();
             if size > MAX_DATA {
                 let message = format!("has {} KiB of data, and Kubernetes allows 1024", size.div_ceil(1024));

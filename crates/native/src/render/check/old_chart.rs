@@ -40,7 +40,7 @@ fn uploader(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> 
 
 /// Without the field, a claim gets the cluster's default class, and so a new volume instead of the prepared one.
 fn empty_class(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
-    let find = |kind: &str, name: &str| manifests.iter().find(|it| it.kind == kind && it.name == name);
+    let find = |kind: &str, name: &str| manifests.iter().find(|it| it.is_kind(kind) && it.name == name);
     let mut sets =
         topology.sets().filter(|it| !it.storage.ephemeral && it.storage.storage_class_name.as_deref() == Some(""));
     let of_set = sets.find_map(|set| {
@@ -72,7 +72,7 @@ fn empty_class(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnosti
 fn issuer_group(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
     const DEFAULT: &str = "cert-manager.io";
     let has_default = |name: &str| {
-        let mut all = manifests.iter().filter(|it| it.kind == "Certificate" && it.name == name);
+        let mut all = manifests.iter().filter(|it| it.is_kind("Certificate") && it.name == name);
         all.any(|it| it.text("/spec/issuerRef/group") == Some(DEFAULT))
     };
     let mut certificates = topology.access.certificates.iter();
@@ -86,7 +86,7 @@ fn issuer_group(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnost
 
 fn pause(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
     let mut workloads =
-        manifests.iter().filter(|it| topology.paused && ["StatefulSet", "Deployment"].contains(&&*it.kind));
+        manifests.iter().filter(|it| topology.paused && ["StatefulSet", "Deployment"].contains(&it.known_kind()));
     let is_own = |name: &str| name == topology.names.prune || topology.sets().any(|set| set.name == name);
     let running = workloads.find(|it| is_own(&it.name) && it.as_set().replicas() != 0)?;
     let message = format!("the chart ignores this, so the pods of {} {} keep running", running.kind, running.name);
@@ -96,7 +96,7 @@ fn pause(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
 
 /// An older `upload.sh` would upload unencrypted backups in spite of a key.
 fn scripts(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
-    let files = manifests.iter().find(|it| it.kind == "ConfigMap" && it.name == topology.names.scripts)?;
+    let files = manifests.iter().find(|it| it.is_kind("ConfigMap") && it.name == topology.names.scripts)?;
     let (scheduled, init_sql) = (&topology.settings.backup_values.scheduled, &topology.settings.init_sql);
     let lacks = |script: &str, name| !files.object["data"][script].as_str().is_some_and(|text| text.contains(name));
     let setup = if lacks("upload.sh", "/store.sh") { "upload.sh" } else { "store.sh" };

@@ -29,7 +29,7 @@ pub(super) struct TargetCluster<'a> {
 
 impl<'a> TargetCluster<'a> {
     pub(super) fn new(manifests: &'a [Manifest]) -> Self {
-        let config_maps = manifests.iter().filter(|manifest| manifest.kind == "ConfigMap");
+        let config_maps = manifests.iter().filter(|manifest| manifest.is_kind("ConfigMap"));
         let releases: BTreeMap<_, _> =
             config_maps.filter_map(RenderedRelease::find).map(|release| (release.voters(), release)).collect();
         let rendered_names = releases.values().map(|it| (it.env.set.to_owned(), !it.affixes.is_empty())).collect();

@@ -35,7 +35,7 @@ impl Checker<'_> {
     fn check_own_selector(&mut self, manifest: &Manifest, pod: PodView<'_>) {
         let selector = manifest.as_set().selector().match_labels();
         // Kubernetes sets the selector of a Job, and a selector can consist of expressions only.
-        let needs_labels = !matches!(manifest.kind.as_str(), "CronJob" | "Job")
+        let needs_labels = !matches!(manifest.known_kind(), "CronJob" | "Job")
             && manifest.spec()["selector"].get("matchExpressions").is_none();
         if (selector.is_empty() && needs_labels) || !has_labels(pod.labels(), selector) {
             self.error(Code::SelectorMismatch, manifest, "its selector doesn't match its own pods");

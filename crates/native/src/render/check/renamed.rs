@@ -12,7 +12,7 @@ use crate::objects::views::{ObjectExt as _, list, text};
 impl Checker<'_> {
     /// Checks the names and numbers in a finished object that other tools don't change.
     pub(super) fn check_old_names(&mut self, manifest: &Manifest) {
-        match manifest.kind.as_str() {
+        match manifest.known_kind() {
             "Service" => self.check_selected_pod(manifest),
             "Certificate" => self.check_certificate(manifest),
             "PrometheusRule" => self.check_alerts(manifest),

@@ -37,7 +37,7 @@ pub(super) fn complete(documents: &mut [Document], marker: &str) {
     }
     let parse = |document: &Document| objects::parse(from_ref(document)).ok()?.pop();
     let manifests: Vec<_> = documents.iter().map(parse).collect();
-    let configs = manifests.iter().flatten().filter(|it| matches!(&*it.kind, "ConfigMap" | "Secret"));
+    let configs = manifests.iter().flatten().filter(|it| matches!(it.known_kind(), "ConfigMap" | "Secret"));
     let hashes: BTreeMap<_, _> = configs.map(|it| ((&it.namespace, &*it.kind, &*it.name), content_hash(it))).collect();
     let marked = documents.iter_mut().zip(&manifests).filter(|(document, _)| document.text.contains(marker));
     for (document, workload) in marked {

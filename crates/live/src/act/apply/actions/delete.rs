@@ -25,10 +25,10 @@ impl Run<'_> {
         let (options, guard, mut deleted) = (&self.cluster.options, self.guard_with_neighbours().await?, Vec::new());
         for object in objects {
             let Some(found) = self.to_delete(&guard, object).await? else { continue };
-            if found.object.kind == "Job" && !found.object.is_binder() {
+            if found.object.is_kind("Job") && !found.object.is_binder() {
                 self.cluster.wait_until_ended(self.release, &found.object).await?;
             }
-            let params = match found.object.kind.as_str() {
+            let params = match found.object.known_kind() {
                 "Pod" if !self.is_original(&found.object) => continue,
                 "StatefulSet" => DeleteParams::foreground(), // it stays until its pods are gone
                 _ => DeleteParams::background(),
@@ -66,7 +66,7 @@ impl Run<'_> {
     async fn to_delete(&self, guard: &Guard, object: &ObjectRef) -> Result<Option<Owned>> {
         let (options, kind) = (&self.cluster.options, self.kind_of(object).await?);
         let manifests = self.objects();
-        if manifests.iter().any(|new| new.is_named_by(object)) {
+        if manifests.iter().any(|new| new.is_named_by(object) && kind.has_kind_of(new)) {
             return options.retry(|| guard.adopt(&kind, &object.name)).await;
         }
         // Somebody else can keep a volume in the pod template.
@@ -78,6 +78,10 @@ impl Run<'_> {
             return Ok(None);
         }
         Ok(match options.retry(|| guard.remove(&kind, &object.name)).await? {
+            Removal::Allowed(owned) if self.is_applied_in_other_group(&owned.object, &manifests).await? => {
+                options.step(&format!("  {object} stays, because two API groups serve it"));
+                None
+            }
             Removal::Allowed(owned) => Some(*owned),
             Removal::Gone => None,
             Removal::Refused(sentence) => {
@@ -85,6 +89,23 @@ impl Run<'_> {
                 None
             }
         })
+    }
+
+    /// Whether one of the manifests has reached the same object through another API group.
+    async fn is_applied_in_other_group(&self, live: &Manifest, manifests: &[Manifest]) -> Result<bool> {
+        for new in manifests
+            .iter()
+            .filter(|new| new.name == live.name && (new.is_custom_resource() || live.is_custom_resource()))
+        {
+            let applied = self.cluster.options.retry(|| async {
+                let Some(kind) = self.cluster.api.like(new).await? else { return Ok(None) };
+                kind.get(&new.name).await
+            });
+            if applied.await?.is_some_and(|applied| applied.uid() == live.uid()) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     pub(super) async fn delete_claims(&self, claims: &[ObjectRef]) -> Result<()> {
@@ -106,7 +127,7 @@ impl Run<'_> {
         let Some(owned) = owned else { return Ok(()) };
         let (options, set) = (&self.cluster.options, &owned.object);
         if !set.is_terminating() {
-            let new = self.objects().into_iter().find(|new| new.kind == "StatefulSet" && new.name == name);
+            let new = self.objects().into_iter().find(|new| new.is_kind("StatefulSet") && new.name == name);
             let count = new.and_then(|new| new.as_set().explicit_replicas());
             self.wait_before_scale_in(set, count.unwrap_or(u32::MAX)).await?;
             self.wait_before_restart(set, count).await?;

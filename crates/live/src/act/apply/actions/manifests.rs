@@ -31,7 +31,8 @@ impl Run<'_> {
     pub(super) async fn apply(&self, except: &[ObjectRef]) -> Result<()> {
         let mut objects = self.objects();
         objects.retain(|object| except.iter().all(|it| !object.is_named_by(it)));
-        for set in objects.iter_mut().filter(|it| it.kind == "StatefulSet" && self.journal.kind.works_during_outage()) {
+        for set in objects.iter_mut().filter(|it| it.is_kind("StatefulSet") && self.journal.kind.works_during_outage())
+        {
             let live = self.set(&set.name).await?.map(|live| live.object);
             if let Some(old) = live.as_ref().or(self.kept(set)) {
                 during_repair::keep_scaled_in(set, old);
@@ -68,7 +69,7 @@ impl Run<'_> {
             applied.map_err(|error| error.after(&reference(object)))?;
         }
         for set in Parts::read(&self.objects()).application {
-            if set.kind == "StatefulSet" && objects.contains(set) {
+            if set.is_kind("StatefulSet") && objects.contains(set) {
                 self.cluster.options.retry(|| self.replace_stuck_pods(&guard, set)).await?;
             }
         }
@@ -95,7 +96,7 @@ impl Run<'_> {
     }
 
     fn kept(&self, object: &Manifest) -> Option<&Value> {
-        self.journal.kept.iter().find(|kept| object.kind == "StatefulSet" && ObjectView(kept).name() == object.name)
+        self.journal.kept.iter().find(|kept| object.is_kind("StatefulSet") && ObjectView(kept).name() == object.name)
     }
 
     pub(super) async fn apply_object(&self, guard: &Guard, object: &Manifest, sent: &Value) -> Result<()> {
@@ -149,12 +150,14 @@ impl Run<'_> {
 
 /// Whether an object is the CustomResourceDefinition of another.
 pub(in crate::act::apply) fn defines(definition: &Manifest, object: &Manifest) -> bool {
-    definition.kind == "CustomResourceDefinition" && definition.text("/spec/names/kind") == Some(&object.kind)
+    definition.is_kind("CustomResourceDefinition")
+        && definition.text("/spec/names/kind") == Some(&object.kind)
+        && definition.text("/spec/group") == object.group_kind().group
 }
 
 /// Returns the patch without which Kubernetes would refuse the result of an apply.
 pub(in crate::act::apply) fn preparing_patch(live: &Manifest, new: &Manifest) -> Option<Value> {
-    let (field, strategy) = match &*new.kind {
+    let (field, strategy) = match new.known_kind() {
         // An apply would add a second port with the same name.
         "Service" => return Some(json!({ "spec": { "ports": renumbered_ports(live, new)? } })),
         "Deployment" => ("strategy", "Recreate"),

@@ -132,7 +132,7 @@ impl Run<'_> {
     fn planned_release(&self, set: &str) -> Option<Release> {
         let mut objects = self.objects();
         let scripts = objects.iter().filter(|it| it.name == set && runs_rqlite(it)).find_map(scripts_of)?.to_owned();
-        let config_map = objects.iter().find(|it| it.kind == "ConfigMap" && it.name == scripts).cloned();
+        let config_map = objects.iter().find(|it| it.is_kind("ConfigMap") && it.name == scripts).cloned();
         objects.retain(|it| runs_rqlite(it) && scripts_of(it) == Some(&scripts));
         objects.extend(config_map);
         Release::new(&self.cluster.api, objects, scripts, &self.cluster.options)

@@ -35,9 +35,9 @@ impl Cluster {
         for object in
             change.desired.objects.iter().filter(|object| change.change_of(object).is_some()).collect::<Vec<_>>()
         {
-            if object.kind == "PersistentVolumeClaim" {
+            if object.is_kind("PersistentVolumeClaim") {
                 demand.add_claim(object.as_claim(), change.found.find(object));
-            } else if object.kind == "StatefulSet" && object.pod_template().is_some() {
+            } else if object.is_kind("StatefulSet") && object.pod_template().is_some() {
                 self.try_claims(change, object, &mut demand, &mut found).await?;
                 if change.starts_pods(object) {
                     self.try_pods(change, object, &mut demand, &mut found).await?;
@@ -130,7 +130,7 @@ fn is_policy(error: &Error) -> bool {
 
 /// Returns a pod of the backup job or the pruner.
 fn helper_pod(object: &Manifest, template: &Value) -> Value {
-    let (version, kind) = if object.kind == "Deployment" { ("apps/v1", "ReplicaSet") } else { ("batch/v1", "Job") };
+    let (version, kind) = if object.is_kind("Deployment") { ("apps/v1", "ReplicaSet") } else { ("batch/v1", "Job") };
     let mut pod = template.clone();
     pod["metadata"]["generateName"] = json!(format!("{}-", object.name));
     pod["metadata"]["ownerReferences"] =

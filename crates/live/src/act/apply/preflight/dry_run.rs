@@ -60,7 +60,7 @@ impl Cluster {
         let all = &change.desired.objects;
         let Some(kind) = self.api.like(object).await? else {
             let is_defined = all.iter().any(|it| defines(it, object));
-            let api = OPTIONAL_APIS.iter().find(|api| api.kind == object.kind);
+            let api = OPTIONAL_APIS.iter().find(|api| object.is_kind(api.kind));
             let source = api.map_or("its CustomResourceDefinition", |api| api.from);
             let version = object.text("/apiVersion").unwrap_or_default();
             let message = format!("the cluster doesn't have this kind in {version}: install {source}");
@@ -82,7 +82,7 @@ impl Cluster {
         let is_prepared = change.change_of(object) == Some(Fate::Replaced)
             || change.leftovers.iter().any(|old| is_same(old, object))
             || change.found.find(object).is_some_and(is_patched_first)
-            || object.kind == "StatefulSet" && change.actions().any(|action| matches!(action, Action::Patch { .. }));
+            || object.is_kind("StatefulSet") && change.actions().any(|action| matches!(action, Action::Patch { .. }));
         if is_prepared && result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Refused) {
             let created = kind.create(&sent).await.map(drop);
             result = created.or_else(|error| if Refusal::Taken.has_caused(&error) { Ok(()) } else { Err(error) });
@@ -107,7 +107,7 @@ pub(super) fn describe(object: &Manifest, error: &Error) -> String {
 /// Whether an earlier step removes the cause for which the server refuses an object now.
 pub(super) fn is_too_early(change: &Change, object: &Manifest, error: &Error) -> bool {
     let changed = change.desired.objects.iter().filter(|it| change.change_of(it).is_some());
-    changed.chain(change.hooks()).any(|other| match &*other.kind {
+    changed.chain(change.hooks()).any(|other| match other.known_kind() {
         "Role" | "ClusterRole" => {
             let role = &object.object["roleRef"];
             let is_bound = role["kind"] == other.kind && role["name"] == other.name;

@@ -23,7 +23,7 @@ impl Cluster {
         let applied = [applied_by(&change.history), desired.objects.clone(), desired.hooks.clone()].concat();
         let guard = Guard::read(&self.api, &desired.release, &applied, &[]).await?;
         // The steps may create the namespace of a hook first, or the definition of its kind.
-        let prepares = |kind: &str| desired.objects.iter().any(|it| it.kind == kind && change.change_of(it).is_some());
+        let prepares = |kind: &str| desired.objects.iter().any(|it| it.is_kind(kind) && change.change_of(it).is_some());
         let lacks_namespace = change.found.all().is_empty() && change.options.create_namespace || prepares("Namespace");
         for hook in hooks {
             let Some(kind) = self.api.like(hook).await? else {

@@ -55,7 +55,7 @@ impl Cluster {
         let mark = change.found.ownership.mark(live);
         let annotate = Commands::new("", namespace, &self.options).kubectl(&format!(
             "annotate {} {} {OWNER}={mark} --overwrite",
-            live.kind.to_lowercase(),
+            live.group_kind().resource(),
             live.name
         ));
         format!("{rename}. If its owner is gone, this gives it to this release: {annotate}")

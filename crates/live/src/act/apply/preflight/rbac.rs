@@ -57,7 +57,9 @@ fn permissions(change: &Change) -> BTreeSet<ResourceAttributes> {
     if change.kind.works_during_outage() && change.found.pods.iter().any(ObjectExt::is_terminating) {
         needed.insert(ResourceAttributes::new("", "pods", "patch")); // so that the new StatefulSet adopts them
     }
-    needed.extend(change.leftovers.iter().filter_map(|object| ResourceAttributes::for_kind(&object.kind, "delete")));
+    needed.extend(
+        change.leftovers.iter().filter_map(|object| ResourceAttributes::for_kind(object.known_kind(), "delete")),
+    );
     needed.extend(change.actions().filter_map(|action| action_permissions(action, &change.desired.objects)).flatten());
     needed
 }
@@ -70,23 +72,24 @@ pub(in crate::act::apply) fn action_permissions(
     let (kinds, verb) = match action {
         Action::Check { condition, .. } | Action::Wait { condition, .. } => return condition_permissions(condition),
         Action::Apply { .. } => {
-            let applied = manifests.iter().filter_map(|object| ResourceAttributes::for_kind(&object.kind, "patch"));
+            let applied =
+                manifests.iter().filter_map(|object| ResourceAttributes::for_kind(object.known_kind(), "patch"));
             return Some(applied.chain([ResourceAttributes::new("", "pods", "delete")]).collect()); // for a revert
         }
         Action::Scale { set, .. } | Action::SetImage { set, .. } | Action::ForgetReplicas { set, .. } => {
             (vec![set.kind.as_str()], "patch")
         }
-        Action::Patch { objects, .. } => (objects.iter().map(|object| object.kind.as_str()).collect(), "patch"),
+        Action::Patch { objects, .. } => (objects.iter().map(|object| object.known_kind()).collect(), "patch"),
         Action::PatchClaims { .. } => (vec!["PersistentVolumeClaim"], "patch"),
-        Action::Delete { objects, .. } => (objects.iter().map(|object| object.kind.as_str()).collect(), "delete"),
+        Action::Delete { objects, .. } => (objects.iter().map(|object| object.known_kind()).collect(), "delete"),
         Action::DeleteClaims { .. } => (vec!["PersistentVolumeClaim"], "delete"),
         Action::OrphanPods { .. } => (vec!["StatefulSet"], "delete"),
         Action::ReplacePod { .. } | Action::ReplacePods { claim: None, .. } => (vec!["Pod"], "delete"),
         Action::ReplacePods { .. } => (vec!["Pod", "PersistentVolumeClaim"], "delete"),
         Action::RunHook { hook, .. } => {
-            let write = if matches!(&*hook.kind, "Job" | "Pod") { "create" } else { "patch" };
+            let write = if matches!(hook.known_kind(), "Job" | "Pod") { "create" } else { "patch" };
             let verbs = ["get", write, "delete"].into_iter();
-            return Some(verbs.filter_map(|verb| ResourceAttributes::for_kind(&hook.kind, verb)).collect());
+            return Some(verbs.filter_map(|verb| ResourceAttributes::for_kind(hook.known_kind(), verb)).collect());
         }
         Action::StartTemporary { .. } => {
             let verbs = ["create", "patch", "delete"].into_iter();

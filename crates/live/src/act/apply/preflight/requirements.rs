@@ -33,13 +33,13 @@ impl Cluster {
     pub(super) async fn check_requirements(&self, change: &Change) -> Result<Report> {
         // The certificate of an Ingress is often issued only after the Ingress exists.
         let mut objects: Vec<_> = change.desired.objects.iter().chain(change.hooks()).cloned().collect();
-        objects.retain(|object| object.kind != "Ingress");
+        objects.retain(|object| !object.is_kind("Ingress"));
         if change.kind.leaves_database() {
             let database = Parts::read(&change.desired.objects).database;
-            objects.retain(|object| KINDS.contains(&&*object.kind) || !database.contains(&object));
+            objects.retain(|object| KINDS.contains(&object.known_kind()) || !database.contains(&object));
         }
         // A cluster that has started doesn't need its `initSql`.
-        if change.found.all().iter().any(|it| ["StatefulSet", "PersistentVolumeClaim"].contains(&it.kind.as_str())) {
+        if change.found.all().iter().any(|it| ["StatefulSet", "PersistentVolumeClaim"].contains(&it.known_kind())) {
             let volumes = objects
                 .iter_mut()
                 .filter_map(|it| it.object.pointer_mut("/spec/template/spec/volumes")?.as_array_mut());
@@ -70,7 +70,7 @@ impl Cluster {
 fn possible_creator(change: &Change, object: &Manifest) -> Option<String> {
     let desired = &change.desired;
     let is_for_database = Parts::read(&desired.objects).database.iter().any(|it| uses(it, object));
-    if is_for_database || !["Secret", "ConfigMap"].contains(&&*object.kind) {
+    if is_for_database || !["Secret", "ConfigMap"].contains(&object.known_kind()) {
         return None;
     }
     let has_bindings = desired.objects.iter().chain(&desired.hooks).any(|it| it.kind.ends_with("RoleBinding"));
@@ -82,7 +82,7 @@ fn possible_creator(change: &Change, object: &Manifest) -> Option<String> {
     let names_it = |it: &&Manifest| {
         it.is_custom_resource() && !is_workload(it) && (it.name == object.name || has_text(it.spec(), &object.name))
     };
-    let resource = desired.objects.iter().chain(change.hooks()).find(names_it).filter(|_| object.kind == "Secret");
+    let resource = desired.objects.iter().chain(change.hooks()).find(names_it).filter(|_| object.is_kind("Secret"));
     hook.map(|hook| format!("the hook {}", hook.reference())).or(resource.map(|it| it.reference().to_string()))
 }
 

@@ -54,7 +54,7 @@ impl State<'_> {
             return Some(Origin::Set { name: own.name.clone(), namespace: Some(namespace) });
         }
         // Only a new cluster loads the backup of `restore`.
-        let has_begun = self.live.iter().any(|it| ["StatefulSet", "PersistentVolumeClaim"].contains(&it.kind.as_str()));
+        let has_begun = self.live.iter().any(|it| ["StatefulSet", "PersistentVolumeClaim"].contains(&it.known_kind()));
         restored_object(self.new).filter(|_| !has_begun).map(Origin::Object)
     }
 
@@ -86,7 +86,7 @@ impl State<'_> {
 }
 
 fn is_set(object: &Manifest, name: &str) -> bool {
-    object.kind == "StatefulSet" && object.name == name
+    object.is_kind("StatefulSet") && object.name == name
 }
 
 #[cfg(test)]

@@ -65,7 +65,7 @@ impl Attempt<'_> {
         let objects = self.revision.objects();
         let changes = self.fallback().map(|fallback| differences(&fallback.objects, &objects));
         let is_own = |it: &&Manifest| {
-            it.kind == "Job" || changes.as_ref().is_none_or(|changes| is_affected(it, &objects, changes))
+            it.is_kind("Job") || changes.as_ref().is_none_or(|changes| is_affected(it, &objects, changes))
         };
         objects.iter().filter(is_own).map(Manifest::reference).collect()
     }
@@ -81,12 +81,12 @@ impl Attempt<'_> {
         let changes = differences(&fallback.objects, &self.revision.objects());
         let is_known_set = |it: &&ObjectRef| {
             let old = fallback.objects.iter().find(|old| old.is_named_by(it));
-            it.kind == "StatefulSet" && old.is_some_and(|old| change_of(&changes, old).is_some())
+            it.is_kind("StatefulSet") && old.is_some_and(|old| change_of(&changes, old).is_some())
         };
         let is_new_version = fallback.application.checksum != self.revision.application.wanted_checksum();
         let helps = match culprits[..] {
             [] => unready.is_empty() && is_new_version,
-            _ => is_new_version || culprits.iter().any(|it| it.kind != "Job"),
+            _ => is_new_version || culprits.iter().any(|it| !it.is_kind("Job")),
         };
         (helps && (self.journal.is_atomic || culprits.iter().any(is_known_set))).then_some(fallback)
     }
@@ -137,7 +137,7 @@ impl Attempt<'_> {
 /// Whether some changes reach a workload. Those of its ConfigMaps and Secrets count, because a tool such as Reloader restarts it.
 pub(crate) fn is_affected(workload: &Manifest, objects: &[Manifest], changes: &[ObjectChange]) -> bool {
     let is_changed_file = |it: &Manifest| {
-        matches!(&*it.kind, "ConfigMap" | "Secret") && uses(workload, it) && change_of(changes, it).is_some()
+        matches!(it.known_kind(), "ConfigMap" | "Secret") && uses(workload, it) && change_of(changes, it).is_some()
     };
     change_of(changes, workload).is_some() || objects.iter().any(is_changed_file)
 }

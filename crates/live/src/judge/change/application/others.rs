@@ -47,5 +47,5 @@ pub(in crate::judge::change) fn check(request: &Request<'_>, plan: &Plan, warnin
 
 /// Whether a live Deployment is paused, as by `kubectl rollout pause`, although its manifest isn't.
 pub(crate) fn is_paused_by_others(live: &Manifest, manifest: &Manifest) -> bool {
-    live.kind == "Deployment" && live.spec()["paused"] == true && manifest.spec()["paused"].is_null()
+    live.is_kind("Deployment") && live.spec()["paused"] == true && manifest.spec()["paused"].is_null()
 }

@@ -15,7 +15,7 @@ use crate::objects::views::{ObjectExt as _, StatefulSetView, items, list};
 
 pub(super) fn losses(old: &OldCluster, rendered: &[Manifest]) -> Vec<Loss> {
     let set = |is_readers: bool| {
-        let has_role = |it: &&Manifest| it.kind == "StatefulSet" && it.name.ends_with("-readers") == is_readers;
+        let has_role = |it: &&Manifest| it.is_kind("StatefulSet") && it.name.ends_with("-readers") == is_readers;
         rendered.iter().find(has_role).map_or(&Value::Null, |set| &set.object)
     };
     let shared = pool(&old.voters, set(false));
@@ -114,7 +114,7 @@ fn other(object: &Manifest, old: &OldCluster, rendered: &[Manifest]) -> Vec<Loss
                 _ if is_readers => "-readers",
                 _ => "-client",
             };
-            let is_successor = |it: &&Manifest| it.kind == "Service" && it.name.ends_with(ending);
+            let is_successor = |it: &&Manifest| it.is_kind("Service") && it.name.ends_with(ending);
             let new = rendered.iter().filter(is_successor).min_by_key(|it| it.name.len());
             let meaning = new.map(|new| format!("clients that use this name must change to {}", new.name));
             let mut service = object.object.clone();

@@ -30,7 +30,7 @@ pub(super) struct Pool {
 /// Whether an object is a StatefulSet or a Deployment of rqlite that this chart hasn't rendered.
 pub(crate) fn is_foreign_database(object: &Manifest) -> bool {
     let has_image = is_rqlite_image(object.as_set().rqlite_container().image());
-    match object.kind.as_str() {
+    match object.known_kind() {
         "StatefulSet" => (has_image || object.has_rqlite_label()) && plan::scripts_of(object).is_none(),
         // Deployments also use the image for its shell.
         "Deployment" => has_image && CommandLine::read(&object.object, &[]).starts > 0,
@@ -46,7 +46,7 @@ pub(crate) fn is_readers(set: &Manifest) -> bool {
 pub(crate) fn related(object: &Manifest, set: &Manifest) -> bool {
     let (spec, labels) = (object.spec(), pod_labels(set));
     let is_used = || set.pod_template().is_some_and(|pod| used_objects(pod).contains(&(&object.kind, &object.name)));
-    match object.kind.as_str() {
+    match object.known_kind() {
         "Service" => spec["selector"].is_object() && has_labels(labels, map(spec, "/selector")),
         "PodDisruptionBudget" => Selector(&spec["selector"]).matches(labels),
         "NetworkPolicy" => policy_selects(&spec["podSelector"], set),
@@ -62,7 +62,7 @@ pub(crate) fn related(object: &Manifest, set: &Manifest) -> bool {
 
 impl OldCluster {
     pub(super) fn new(read: &[Manifest], plain: &[Manifest], voters: &Manifest) -> Self {
-        let without_defaults = |it: &Manifest| match it.kind.as_str() {
+        let without_defaults = |it: &Manifest| match it.known_kind() {
             "ConfigMap" => it.clone(),
             _ => Manifest { object: plan::without_defaults(it.object.clone()), ..it.clone() },
         };
@@ -70,9 +70,9 @@ impl OldCluster {
         let is_readers =
             |set: &&Manifest| is_foreign_database(set) && is_readers(set) && set.release() == voters.release();
         let readers = plain.iter().filter(is_beside).find(is_readers);
-        let is_other = |it: &&Manifest| *it != voters && Some(*it) != readers && it.kind != "Pod";
+        let is_other = |it: &&Manifest| *it != voters && Some(*it) != readers && !it.is_kind("Pod");
         let others: Vec<_> = plain.iter().filter(is_beside).filter(is_other).map(without_defaults).collect();
-        let claims: Vec<_> = read.iter().filter(is_beside).filter(|it| it.kind == "PersistentVolumeClaim").collect();
+        let claims: Vec<_> = read.iter().filter(is_beside).filter(|it| it.is_kind("PersistentVolumeClaim")).collect();
         let pool = |set: &Manifest| Pool::new(without_defaults(set), &others, &claims);
         Self { voters: pool(voters), readers: readers.map(pool), others }
     }
@@ -82,7 +82,7 @@ impl Pool {
     fn new(mut set: Manifest, others: &[Manifest], claims: &[&Manifest]) -> Self {
         let line = CommandLine::read(&set.object, others);
         let disk = Disk::find(&set, line.folder.as_deref(), others, claims);
-        let autoscaler = others.iter().find(|it| it.kind == "HorizontalPodAutoscaler" && related(it, &set));
+        let autoscaler = others.iter().find(|it| it.is_kind("HorizontalPodAutoscaler") && related(it, &set));
         let fewest = autoscaler.and_then(|it| it.spec()["minReplicas"].as_u64());
         let replicas = set.spec()["replicas"].as_u64().max(fewest).unwrap_or(1);
         // Annotations can name the volume and the container, which have other names in the new pods.

@@ -49,7 +49,7 @@ impl Disk {
         let (has_disk, mount) = (mounts().any(|mount| is_disk(&mount)), mount.unwrap_or(&Value::Null));
         let volume = if template(mount).is_some() { &Value::Null } else { volume(mount) };
         let name = text(volume, "/persistentVolumeClaim/claimName");
-        let named = others.iter().find(|it| it.kind == "PersistentVolumeClaim" && Some(&*it.name) == name);
+        let named = others.iter().find(|it| it.is_kind("PersistentVolumeClaim") && Some(&*it.name) == name);
         let mut claim = template(mount).map(|it| it.0).or(named.map(|it| &it.object)).cloned().unwrap_or_default();
         for made in claims.iter().filter(|made| template(mount).is_some_and(|it| is_made_from(made, it, set))) {
             add_later_changes(&mut claim, &made.object);

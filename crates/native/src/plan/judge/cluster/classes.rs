@@ -32,7 +32,7 @@ struct Needs<'a> {
 pub(super) fn were_listed(observed: &Observation<'_>, new: &[Manifest]) -> bool {
     let releases: HashSet<_> = new.iter().filter_map(Manifest::release).collect();
     let is_foreign = |class: &Manifest| class.release().is_none_or(|release| !releases.contains(release));
-    observed.objects.iter().any(|object| object.kind == "StorageClass" && is_foreign(object))
+    observed.objects.iter().any(|object| object.is_kind("StorageClass") && is_foreign(object))
 }
 
 /// Returns whether the plan for these manifests needs the StorageClasses of the cluster.
@@ -53,7 +53,7 @@ pub(super) fn default_class<'a>(observed: &Observation<'a>, new: &'a [Manifest])
 
 /// Returns the class of each claim and claim template.
 fn requested_classes(new: &[Manifest]) -> impl Iterator<Item = Option<&str>> {
-    let claims = new.iter().filter(|it| it.kind == "PersistentVolumeClaim").map(ObjectExt::as_claim);
+    let claims = new.iter().filter(|it| it.is_kind("PersistentVolumeClaim")).map(ObjectExt::as_claim);
     claims.chain(sets(new).flat_map(|set| set.as_set().claim_templates())).map(ClaimView::storage_class)
 }
 
@@ -67,7 +67,7 @@ pub(super) fn concerns<'a: 'c, 'c>(
     let mut concerns = Vec::new();
     for object in new {
         let old = live.get(&object.identity(None)).copied();
-        let needs = match object.kind.as_str() {
+        let needs = match object.known_kind() {
             "StatefulSet" => needs_of_set(observed, old, object),
             "PersistentVolumeClaim" => needs_of_claim(old.map(ObjectExt::as_claim), object.as_claim()),
             _ => continue,
@@ -125,7 +125,7 @@ fn needs_of_claim<'a>(old: Option<ClaimView<'a>>, new: ClaimView<'a>) -> Needs<'
 
 impl<'a> Classes<'a> {
     fn new(old: &[&'a Manifest], new: &'a [Manifest]) -> Self {
-        let all = |kind: &'static str| old.iter().copied().chain(new).filter(move |it| it.kind == kind);
+        let all = |kind: &'static str| old.iter().copied().chain(new).filter(move |it| it.is_kind(kind));
         let by_name: HashMap<_, _> = all("StorageClass").map(|class| (class.name.as_str(), class)).collect();
         // Of several defaults, Kubernetes takes the newest. One that the change creates has no time yet.
         let rank = |class: &&'a Manifest| (!class.is_live(), class.creation_timestamp(), Reverse(class.name.as_str()));

@@ -16,7 +16,7 @@ use crate::plan::read::Sides;
 pub(in crate::plan::judge) fn mark_fitting_claims(sides: &Sides<'_>, objects: &mut [Changed<'_>]) {
     let old_objects = LazyCell::new(|| by_identity(&sides.old.objects));
     let default = LazyCell::new(|| default_class(&sides.cluster, &sides.new.objects));
-    for Changed { manifest: set, change, .. } in objects.iter_mut().filter(|it| it.manifest.kind == "StatefulSet") {
+    for Changed { manifest: set, change, .. } in objects.iter_mut().filter(|it| it.manifest.is_kind("StatefulSet")) {
         let Some(old_set) = old_objects.get(&set.identity(None)) else { continue };
         // Without a number, an autoscaler decides. Stopped pods keep their disks.
         let pods = set.as_set().explicit_replicas().filter(|pods| *pods > 0).unwrap_or(u32::MAX);

@@ -33,7 +33,7 @@ pub(super) fn removed(field: &Field<'_>) -> Effect {
         return rule![StillUsed];
     }
     // A Secret that no pod has used may be for an Ingress or an issuer.
-    harmless_if(manifest.kind != "Secret" || !scope.old.users(manifest).is_empty())
+    harmless_if(!manifest.is_kind("Secret") || !scope.old.users(manifest).is_empty())
 }
 
 /// A ConfigMap that no pod uses, such as the dashboard.
@@ -41,7 +41,7 @@ pub(super) fn unused_config(field: &Field<'_>) -> Effect {
     if let Some(effect) = super::backups::store::key_in_secret(field) {
         return effect;
     }
-    harmless_if(field.manifest.kind == "ConfigMap" && field.scope.new.users(field.manifest).is_empty())
+    harmless_if(field.manifest.is_kind("ConfigMap") && field.scope.new.users(field.manifest).is_empty())
 }
 
 /// The exporter's file is as it was rendered if the pods have its checksum.

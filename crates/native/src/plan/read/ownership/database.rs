@@ -41,13 +41,13 @@ impl Database {
     pub(super) fn of(object: &Manifest, live: &[Manifest]) -> Option<Self> {
         let (scripts, name) = if is_database(object) {
             let name = scripts_of(object);
-            (live.iter().find(|it| it.kind == "ConfigMap" && Some(&*it.name) == name), name)
-        } else if object.kind == "ConfigMap" && RenderedRelease::find(object).is_some() {
+            (live.iter().find(|it| it.is_kind("ConfigMap") && Some(&*it.name) == name), name)
+        } else if object.is_kind("ConfigMap") && RenderedRelease::find(object).is_some() {
             (Some(object), Some(&*object.name))
         } else {
             return None;
         };
-        let is_sibling = |it: &&Manifest| it.kind == "StatefulSet" && name.is_some() && scripts_of(it) == name;
+        let is_sibling = |it: &&Manifest| it.is_kind("StatefulSet") && name.is_some() && scripts_of(it) == name;
         let sets: Vec<_> =
             [object].into_iter().filter(|it| is_database(it)).chain(live.iter().filter(is_sibling)).collect();
         let mut names: Vec<_> = sets.iter().map(|set| set.name.clone()).collect();

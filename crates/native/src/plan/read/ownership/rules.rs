@@ -39,7 +39,8 @@ impl Ownership {
         if let Some(standing) = self.judge_by_set(object).or_else(|| self.judge_by_mark(object)) {
             return standing;
         }
-        if let Some(release) = object.label(REVISION_OF).filter(|_| object.kind == "Secret" && self.is_inside(object)) {
+        if let Some(release) = object.label(REVISION_OF).filter(|_| object.is_kind("Secret") && self.is_inside(object))
+        {
             return if release == self.release { Standing::Own } else { belongs_to(&format!("the release {release}")) };
         }
         if self.was_created_by_own(object) {
@@ -56,7 +57,7 @@ impl Ownership {
         if !self.is_inside(object) {
             return None;
         }
-        let is_named_by = |set: &&Manifest| match object.kind.as_str() {
+        let is_named_by = |set: &&Manifest| match object.known_kind() {
             "Pod" => split_ordinal(&object.name).is_some_and(|(name, _)| name == set.name),
             "PersistentVolumeClaim" => is_claim_of(set, object),
             _ => false,
@@ -68,7 +69,7 @@ impl Ownership {
         // A new release may take over the PVCs that another has left. An old one has no right to them any more.
         let is_given_up = object.annotation(OWNER).is_some() && !self.has_mark(object);
         let mut sets = self.desired.iter().chain(self.applied.iter().filter(|_| !is_given_up));
-        if sets.any(|set| set.kind == "StatefulSet" && self.is_inside(set) && is_named_by(&set)) {
+        if sets.any(|set| set.is_kind("StatefulSet") && self.is_inside(set) && is_named_by(&set)) {
             return Some(Standing::Own);
         }
         let database = Database::of(object, &self.live)?;
@@ -84,7 +85,8 @@ impl Ownership {
             return Some(belongs_to(&self.title(namespace, release)));
         }
         // kubectl keeps the mark when it applies the object for another release. A PVC keeps its first labels anyway.
-        let is_taken = object.is_from_chart() && !self.has_own_label(object) && object.kind != "PersistentVolumeClaim";
+        let is_taken =
+            object.is_from_chart() && !self.has_own_label(object) && !object.is_kind("PersistentVolumeClaim");
         Some(match object.release().filter(|_| is_taken) {
             Some(other) => Standing::Shared(format!("the release {other} has applied it, too")),
             None => Standing::Own,
@@ -98,7 +100,7 @@ impl Ownership {
         let is_own = |(kind, name): (&str, &str)| {
             self.expected().chain(self.own_sets()).filter(|it| self.is_inside(it)).any(|it| {
                 let is_its_job = || split_ordinal(name).is_some_and(|(cron_job, _)| cron_job == it.name);
-                it.kind == kind && it.name == name || (&*it.kind, kind) == ("CronJob", "Job") && is_its_job()
+                it.is_kind(kind) && it.name == name || (&*it.kind, kind) == ("CronJob", "Job") && is_its_job()
             })
         };
         self.is_inside(object) && owners.chain(certificate).any(is_own)
@@ -173,9 +175,9 @@ impl Ownership {
 
     /// Returns who else needs an object of this release.
     fn other_user(&self, object: &Manifest) -> Option<String> {
-        if object.kind == "PersistentVolume" {
+        if object.is_kind("PersistentVolume") {
             let is_bound = |it: &&Manifest| {
-                it.kind == "PersistentVolumeClaim" && it.as_claim().volume_name() == Some(&object.name)
+                it.is_kind("PersistentVolumeClaim") && it.as_claim().volume_name() == Some(&object.name)
             };
             if let Some(claim) = self.live.iter().find(is_bound).filter(|claim| self.judge(claim) != Standing::Own) {
                 return Some(format!("the PVC {} is bound to it", claim.name));
@@ -196,7 +198,7 @@ impl Ownership {
     fn is_own_workload(&self, workload: &Manifest) -> bool {
         // The pods of Jobs and Deployments have only the labels that select them.
         let is_like = |own: &Manifest| own.label(NAME) == workload.label(NAME);
-        let is_own_pod = workload.kind == "Pod"
+        let is_own_pod = workload.is_kind("Pod")
             && self.has_own_label(workload)
             && (workload.has_rqlite_label() || self.expected().chain(self.own_sets()).any(is_like));
         is_own_pod || self.judge_owner(workload).is_part()
@@ -231,7 +233,9 @@ fn belongs_to(owner: &str) -> Standing {
 
 /// Whether the pods of a workload, or a pod, need an object of their namespace.
 fn uses(workload: &Manifest, object: &Manifest) -> bool {
-    let pod = workload.pod_template().or((workload.kind == "Pod").then_some(&workload.object));
+    let pod = workload.pod_template().or((workload.is_kind("Pod")).then_some(&workload.object));
     let service = workload.as_set().service_name().map(|name| ("Service", name));
-    pod.is_some_and(|pod| used_objects(pod).into_iter().chain(service).any(|it| it == (&*object.kind, &*object.name)))
+    pod.is_some_and(|pod| {
+        used_objects(pod).into_iter().chain(service).any(|it| it == (object.known_kind(), &*object.name))
+    })
 }

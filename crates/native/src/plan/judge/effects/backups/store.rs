@@ -69,7 +69,7 @@ pub(in crate::plan::judge::effects) fn key_in_secret(field: &Field<'_>) -> Optio
     let users = field.scope.old.users(field.manifest);
     let is_used = users.iter().filter_map(|job| upload_container(job)).any(has_key);
     let message = "backups are encrypted with another key. Earlier backups can only be read with the present one, so save it first";
-    (is_used && field.manifest.kind == "Secret").then(|| Effect::Loss(BackupKey, message.to_owned()))
+    (is_used && field.manifest.is_kind("Secret")).then(|| Effect::Loss(BackupKey, message.to_owned()))
 }
 
 pub(in crate::plan::judge::effects) fn volume(field: &Field<'_>) -> Effect {
