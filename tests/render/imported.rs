@@ -2,7 +2,7 @@
 
 use rqchart::import::manifests::convert;
 use rqchart::{Target, chart, objects, values};
-use rqchart_tests::sample::sample;
+use rqchart_tests::sample::{is_quick, sample};
 use serde_json::Value;
 
 use crate::{generated, release};
@@ -56,9 +56,8 @@ fn generated_values_render_the_same_bytes_again() {
     let mut all = generated::values(&release("rqdb", "default"));
     // An import renders its values hundreds of times.
     if std::env::var_os("RQCHART_GENERATED").is_none() {
-        all.truncate(12);
+        all.truncate(if is_quick() { 3 } else { 12 });
     }
-    let wrong: Vec<_> =
-        sample(&all).filter_map(|values| Some(format!("{}\n  {values}", round_trip(values)?))).collect();
+    let wrong: Vec<_> = all.iter().filter_map(|values| Some(format!("{}\n  {values}", round_trip(values)?))).collect();
     assert!(wrong.is_empty(), "{} of {}:\n{}", wrong.len(), all.len(), wrong.join("\n"));
 }

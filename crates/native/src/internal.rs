@@ -5,6 +5,7 @@ pub use crate::findings::mark_free_text;
 pub use crate::install::connect::other_address::OtherAddress;
 #[cfg(feature = "load")]
 pub use crate::load::{files, helmignore::HelmIgnore, named::resolve as resolve_path};
+pub use crate::objects::image::Image;
 pub use crate::plan::read::planned_sets::planned_sets;
 pub use crate::render::CHART_FILE;
 pub use crate::render::check::finished::reported_rules;

@@ -83,11 +83,9 @@ pub(crate) fn run(args: &SimulateArgs) -> Result<Verdict, Failure> {
             let runs: Vec<_> = scenarios.iter().zip(&traces).map(score).collect();
             let release = format!("{} --namespace {}", topology.release, topology.namespace);
             let uncounted = (scenarios == builtin(&simulator)).then(|| uncounted(&simulator, args.seed));
-            Width::of_stdout().wrap(&(table(&runs) + &repairs(&runs, &release) + &uncounted.unwrap_or_default()))
+            wrapped(&(table(&runs) + &repairs(&runs, &release) + &uncounted.unwrap_or_default()))
         }
-        TraceFormat::Timeline => {
-            Width::of_stdout().wrap(&traces.iter().map(Trace::timeline).collect::<Vec<_>>().join("\n"))
-        }
+        TraceFormat::Timeline => wrapped(&traces.iter().map(Trace::timeline).collect::<Vec<_>>().join("\n")),
         TraceFormat::Json => format!("{:#}\n", json!({ "traces": traces })),
         TraceFormat::Svg => match &traces[..] {
             [trace] => trace.svg(),
@@ -120,8 +118,8 @@ fn search(simulator: &Simulator, faults: u32, args: &SimulateArgs) -> Result<Ver
     progress.end();
     let timelines = || search.worst.iter().map(|found| simulator.play(&found.scenario, args.seed).timeline());
     output::print(&match args.output {
-        TraceFormat::Table => Width::of_stdout().wrap(&summary(&search)),
-        TraceFormat::Timeline => Width::of_stdout().wrap(&timelines().collect::<Vec<_>>().join("\n")),
+        TraceFormat::Table => wrapped(&summary(&search)),
+        TraceFormat::Timeline => wrapped(&timelines().collect::<Vec<_>>().join("\n")),
         TraceFormat::Json => format!("{:#}\n", json!(search)),
         TraceFormat::Svg => return Err(Failure::new("a picture shows one scenario, not a search")),
     })?;
@@ -222,4 +220,8 @@ fn repairs(runs: &[(&Trace, Score)], release: &str) -> String {
         format!("\nWhat to do in {}:\n  {}\n", names.join(", "), repair.replace("RELEASE", release))
     };
     scenarios.into_iter().map(describe).collect()
+}
+
+fn wrapped(text: &str) -> String {
+    Width::of_stdout().wrap(text)
 }

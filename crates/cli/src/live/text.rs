@@ -1,5 +1,6 @@
 //! Tables, sizes and results of comparisons, for reading. Text from a cluster can't control the terminal.
 
+use rqchart::internal::Image;
 pub(crate) use rqchart_core::capacity::size_text as size;
 use rqchart_core::diagnostic::printable;
 use rqchart_live::{Comparison, Content, Difference, TableDifference, Timestamp};
@@ -51,13 +52,9 @@ impl Detail {
 
     /// The short form is the tag, or else the start of the digest.
     pub(crate) fn image(self, image: &str) -> String {
-        let name = image.rsplit('/').next().unwrap_or(image);
-        let (tagged, digest) = name.split_once('@').unwrap_or((name, name));
-        match (self, tagged.split_once(':')) {
-            (Self::Full, _) => image.to_owned(),
-            (Self::Short, Some((_, tag))) => tag.to_owned(),
-            (Self::Short, None) => digest.chars().take(14).collect(),
-        }
+        let Image { repository, tag, digest } = Image::parse(image);
+        let untagged = || digest.or(repository.rsplit('/').next()).unwrap_or_default().chars().take(14).collect();
+        if self == Self::Full { image.to_owned() } else { tag.map_or_else(untagged, str::to_owned) }
     }
 }
 

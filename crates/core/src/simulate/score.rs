@@ -42,11 +42,11 @@ impl Score {
         let first_write = trace.states.iter().find(|state| state.writes).map(|state| state.from);
         let is_installation = scenario.from_nothing && first_write == Some(trace.longest_outage);
         let outage = if is_installation { 0 } else { trace.longest_outage };
-        let writes = ends_with_writes(trace);
+        let writes = trace.ends_with_writes();
         let is_needed = |event: &Until| {
             let steps: Vec<_> = scenario.steps.iter().filter_map(|step| event.remove_from(step)).collect();
             steps != scenario.steps
-                && !ends_with_writes(&simulator.play(&Scenario { steps, ..scenario.clone() }, trace.seed))
+                && !simulator.play(&Scenario { steps, ..scenario.clone() }, trace.seed).ends_with_writes()
         };
         let events = [Until::Recovery, Until::ScaleUp, Until::Return];
         let until = if writes && outage > SHORT { events.into_iter().find(is_needed) } else { None };
@@ -108,8 +108,4 @@ impl Until {
             _ => Some(step.clone()),
         }
     }
-}
-
-fn ends_with_writes(trace: &Trace) -> bool {
-    trace.states.last().is_none_or(|state| state.writes)
 }

@@ -5,11 +5,6 @@ use std::fmt::Write;
 use super::trace::{State, Trace, seconds};
 
 impl Trace {
-    /// Whether writes have stopped for good. [`longest_outage`](Self::longest_outage) then ends only because the run does.
-    pub fn ends_without_writes(&self) -> bool {
-        !self.cut_short && self.states.last().is_some_and(|state| !state.writes)
-    }
-
     /// Returns the verdict, and a line for each event: the time, the leader, whether writes are acknowledged, how many pods
     /// are Ready, and what happened. An arrow marks the steps of the scenario.
     pub fn timeline(&self) -> String {

@@ -64,6 +64,17 @@ pub enum Verdict {
     Split,
 }
 
+impl Trace {
+    /// Whether writes have stopped for good. [`longest_outage`](Self::longest_outage) then ends only because the run does.
+    pub fn ends_without_writes(&self) -> bool {
+        !self.cut_short && !self.ends_with_writes()
+    }
+
+    pub(super) fn ends_with_writes(&self) -> bool {
+        self.states.last().is_none_or(|state| state.writes)
+    }
+}
+
 impl Verdict {
     /// Returns the verdict as text.
     pub const fn in_words(self) -> &'static str {

@@ -80,7 +80,7 @@ impl Cluster {
         if is_free? {
             return Ok(Planning { stage, waiting_run: None });
         }
-        let waiting_run = match desired.rollback_to {
+        let waiting_run = match desired.intent.rollback_to() {
             Some(_) => lock.check_for_rollback().await?,
             None => lock.check().await.map(|()| None)?,
         };

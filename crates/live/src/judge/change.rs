@@ -4,6 +4,7 @@ pub(crate) mod application;
 mod application_only;
 pub(crate) mod backups;
 mod chart;
+mod course;
 mod database;
 mod decision;
 mod desired;
@@ -13,12 +14,14 @@ pub(crate) mod during_repair;
 pub(crate) mod facts;
 mod going_back;
 pub(crate) mod ids;
+pub(crate) mod intent;
 mod kept_sizes;
 pub(crate) mod more_memory;
 mod obstacle;
 mod options;
 pub(crate) mod others;
 mod outdated_pods;
+mod planner;
 mod put_back;
 pub(crate) mod reinstall;
 pub(crate) mod resume;
@@ -26,18 +29,17 @@ pub(crate) mod revert;
 pub(crate) mod volume_sizes;
 mod warnings;
 
+use rqchart::Target;
 use rqchart::internal::parts::ApplicationChange;
-use rqchart::plan::{Options, Scope, plan_with};
-use rqchart::{Manifest, Target};
-use rqchart_core::plan::{Plan, Source, Sources};
+use rqchart::plan::{Options, plan_with};
+use rqchart_core::plan::{ObjectRef, Plan, Source, Sources};
 
 use crate::connect::kubernetes::of_kind;
 use crate::error::{Error, Result};
 use crate::observe::revision::{FirstBackup, Revision, RevisionStatus};
 use application::ApplicationPart;
-use application_only::Reach;
-use database::DatabasePart;
 use facts::Facts;
+use planner::Planner;
 
 pub use decision::Change;
 pub use desired::Desired;
@@ -75,8 +77,12 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
     warnings.extend(desired.kept_sizes.iter().map(ToString::to_string));
 
     let application = ApplicationPart::find(&request, &whole);
-    let DatabasePart { mut plan, kind, first_backup, is_repair } = database::decide(&request, whole, &application.held);
-    let application = application.add_to(&mut plan, is_repair, &mut warnings);
+    let mut plan = if application.held.is_empty() { whole } else { request.plan_database(&application.held) };
+    let course = course::classify(&request, &plan, &application.held);
+    let kind = course.kind();
+    let first_backup = database::add_steps(&request, course, &application.held, &mut plan);
+    let mends_database = course.mends_database() && first_backup == Ok(None);
+    let application = application.add_to(&mut plan, mends_database, &mut warnings);
     plan.chart = chart;
 
     warnings.extend(warnings::about_release(&request, kind, first_backup != Ok(None)));
@@ -101,29 +107,26 @@ struct Request<'a> {
     desired: &'a Desired,
     options: &'a ApplyOptions,
     facts: &'a Facts,
-    /// The live objects, as plans get them.
-    old: Vec<Manifest>,
+    planner: Planner,
     /// See [`reinstall`].
     starts_over: bool,
-    reach: Reach,
 }
 
 impl<'a> Request<'a> {
     fn new(desired: &'a Desired, options: &'a ApplyOptions, facts: &'a Facts, starts_over: bool) -> Self {
         // An install that starts over knows that its PVCs are empty. The plan would warn of their data.
         let claims = if starts_over { &[] } else { facts.found.claims.as_slice() };
-        let old =
-            [&application::without_health(&facts.found), claims, facts.storage.as_deref().unwrap_or_default()].concat();
-        Self { desired, options, facts, old, starts_over, reach: Reach::Release }
+        let planner = Planner::new(&facts.found, claims, facts.storage.as_deref(), facts.version);
+        Self { desired, options, facts, planner, starts_over }
     }
 
     fn sides(&self) -> ApplicationChange<'_> {
-        ApplicationChange { old: &self.old, new: &self.facts.planned, hooks: &self.desired.hooks }
+        ApplicationChange { old: &self.planner.old, new: &self.facts.planned, hooks: &self.desired.hooks }
     }
 
-    fn plan(&self, old: &[Manifest], new: &[Manifest], scope: Scope) -> Plan {
-        let options = Options { is_direct: true, has_all_classes: self.facts.storage.is_some(), scope };
-        plan_with(old, new, self.facts.version, options, |_| Sources::default())
+    /// Plans the change without the objects that wait for the database.
+    fn plan_database(&self, held: &[ObjectRef]) -> Plan {
+        self.sides().plan_database(held, &|old, new, scope| self.planner.plan(old, new, scope))
     }
 }
 

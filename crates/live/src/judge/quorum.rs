@@ -21,12 +21,11 @@ pub(crate) fn check_pods(seen: &Observation, is_needed: impl Fn(&SeenPod) -> boo
 /// Checks that there is one leader, and that a quorum follows it.
 pub(crate) fn check_quorum(seen: &Observation) -> Result<()> {
     check_leader(seen)?;
-    let voters: Vec<_> = seen.leader().into_iter().flat_map(|(_, leader)| leader.voters()).collect();
-    let up = voters.iter().filter(|voter| seen.can_stand_in(&voter.id)).count();
-    if up * 2 > voters.len() {
+    let (up, all) = seen.working_voters().unwrap_or_default();
+    if up * 2 > all {
         return Ok(());
     }
-    Err(Error::failed(format!("only {up} of {} voters work, which is no quorum", voters.len())))
+    Err(Error::failed(format!("only {up} of {all} voters work, which is no quorum")))
 }
 
 /// Checks that a quorum is left without some pods. If they come back, a cluster that can spare no voter may pause instead.

@@ -409,7 +409,13 @@ impl Observation {
     /// Returns how many more voters may fail before writes stop. `None` without a leader.
     pub(crate) fn margin(&self) -> Option<usize> {
         let (_, leader) = self.leader()?;
-        Some(leader.voters().filter(|voter| self.can_stand_in(&voter.id)).count().saturating_sub(leader.majority()))
+        Some(self.working_voters()?.0.saturating_sub(leader.majority()))
+    }
+
+    /// Returns how many of the leader's voters work, and how many it has.
+    pub(crate) fn working_voters(&self) -> Option<(usize, usize)> {
+        let (_, leader) = self.leader()?;
+        Some((leader.voters().filter(|voter| self.can_stand_in(&voter.id)).count(), leader.voters().count()))
     }
 
     /// Returns how many of the leader's committed entries a pod with data hasn't applied.

@@ -3,15 +3,19 @@
 use rqchart_core::rqlited::Version;
 
 /// The parts of `repository:tag@digest`.
-#[derive(Clone, Copy)]
-pub(crate) struct Image<'a> {
-    pub(crate) repository: &'a str,
-    pub(crate) tag: Option<&'a str>,
-    pub(crate) digest: Option<&'a str>,
+#[derive(Debug, Clone, Copy)]
+pub struct Image<'a> {
+    /// The name with its registry.
+    pub repository: &'a str,
+    /// The text after the colon.
+    pub tag: Option<&'a str>,
+    /// The text after the `@`.
+    pub digest: Option<&'a str>,
 }
 
 impl<'a> Image<'a> {
-    pub(crate) fn parse(image: &'a str) -> Self {
+    /// Splits any text, and checks nothing.
+    pub fn parse(image: &'a str) -> Self {
         let (name, digest) = image.split_once('@').map_or((image, None), |(name, digest)| (name, Some(digest)));
         // A colon before a slash belongs to the port of a registry.
         let tagged = name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'));

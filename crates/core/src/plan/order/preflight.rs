@@ -42,7 +42,11 @@ pub(super) fn check_pods(draft: &mut Draft<'_>) {
             continue;
         }
         if let Some(count) = old.replicas.filter(|_| old.replicas != new.replicas) {
-            sizes.push_str(&format!(", and that {} still has {count} replicas", old.name));
+            sizes.push_str(&format!(
+                ", and that {} still has {count} replica{}",
+                old.name,
+                if count == 1 { "" } else { "s" }
+            ));
             actions.push(old.check_replicas(count));
         }
         let needed = old.with_replicas(needed_pods(old, new));

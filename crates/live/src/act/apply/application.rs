@@ -95,7 +95,7 @@ impl Run<'_> {
         let starts_hook = record.has_due_jobs() && record.open_hook().is_none() && !self.options.no_hooks;
         if starts_hook
             && (self.is_resumed || kind.is_repair())
-            && let Some(reason) = Box::pin(self.cluster.obstacle_for_hooks(&self.objects())).await?
+            && let Some(reason) = Box::pin(self.cluster.obstacle_for_hooks(&self.objects(), None)).await?
         {
             return Err(Error::failed(self.cluster.explain_hooks(self.release, self.journal.rollback_to, &reason)));
         }

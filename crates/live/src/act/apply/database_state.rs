@@ -34,17 +34,20 @@ impl Cluster {
             .map(Some)
     }
 
-    /// Returns why no hook can use the database now.
-    pub(super) async fn obstacle_for_hooks(&self, objects: &[Manifest]) -> Result<Option<Error>> {
+    /// Returns why no hook can use the database now. `recent` is an observation that the caller has just made.
+    pub(super) async fn obstacle_for_hooks(
+        &self,
+        objects: &[Manifest],
+        recent: Option<LiveObservation>,
+    ) -> Result<Option<Error>> {
+        if let Some(recent) = recent
+            && check_for_hooks(&recent).await.is_ok()
+        {
+            return Ok(None);
+        }
         let check = || async {
             let Some(current) = self.observe_database(objects).await? else { return Ok(()) };
-            check_quorum(&current.seen)?;
-            if has_lasting_transaction(&current).await {
-                return Err(Error::refused(
-                    "a client has left a transaction open, and their writes would be a part of it",
-                ));
-            }
-            Ok(())
+            check_for_hooks(&current).await
         };
         Ok(answered(self.options.retry_for(ELECTION, check).await)?.err())
     }
@@ -69,7 +72,7 @@ impl Cluster {
         hooks: &[Manifest],
     ) -> String {
         let has_jobs = Event::ROLLBACK.iter().flat_map(|event| Hook::of_event(hooks, event.name())).any(Hook::runs);
-        let skips_hooks = has_jobs && !matches!(self.obstacle_for_hooks(objects).await, Ok(None));
+        let skips_hooks = has_jobs && !matches!(self.obstacle_for_hooks(objects, None).await, Ok(None));
         self.application_rollback(release, number, skips_hooks)
     }
 
@@ -90,4 +93,12 @@ impl Cluster {
         };
         format!("the hooks can't use the database: {}. See {status}\n  {way_out}", reason.reason())
     }
+}
+
+async fn check_for_hooks(current: &LiveObservation) -> Result<()> {
+    check_quorum(&current.seen)?;
+    if has_lasting_transaction(current).await {
+        return Err(Error::refused("a client has left a transaction open, and their writes would be a part of it"));
+    }
+    Ok(())
 }

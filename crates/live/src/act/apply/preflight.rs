@@ -16,7 +16,7 @@ mod uploads;
 
 use crate::connect::cluster::Cluster;
 use crate::error::{Error, Result};
-use crate::judge::change::ids::HOOKS_NEED_DATABASE;
+use crate::judge::change::ids::{HOOKS_NEED_DATABASE, UNHEALTHY};
 use crate::judge::change::{Change, Desired, Obstacle};
 
 pub(super) use health::check_members;
@@ -50,13 +50,15 @@ impl Cluster {
             self.check_requirements(change),
             only_if(changes_database, Box::pin(self.check_certificates(change))),
             self.check_nodes(change),
-            self.check_health(change),
+            Box::pin(self.check_health(change)),
             only_if(changes_database, self.check_room(change)),
             only_if(changes_database, self.check_uploads(change)),
             Box::pin(self.check_hooks(change)),
-            Box::pin(self.check_database_for_hooks(change)),
         )?;
-        for Report { obstacles, warnings, .. } in <[_; 12]>::from(found) {
+        for Report { obstacles, warnings, .. } in <[_; 11]>::from(found) {
+            if obstacles.iter().any(|obstacle| obstacle.id == UNHEALTHY) {
+                change.accept_unhealthy_cluster();
+            }
             change.refuse(obstacles);
             change.warnings.extend(warnings);
         }
@@ -68,9 +70,9 @@ impl Cluster {
 
     /// Says in the last refusal of a rollback how it reaches the application by itself.
     async fn add_way_without_database(&self, change: &mut Change) {
-        let Desired { release, objects, hooks, rollback_to, .. } = &change.desired;
+        let Desired { release, objects, hooks, intent, .. } = &change.desired;
         let is_explained = change.obstacles.iter().any(|it| it.id == HOOKS_NEED_DATABASE);
-        let number = rollback_to.filter(|_| !is_explained && change.can_go_on_without_database());
+        let number = intent.rollback_to().filter(|_| !is_explained && change.can_go_on_without_database());
         if let Some((number, last)) = number.zip(change.obstacles.last_mut()) {
             let way = self.way_without_database(release, number, objects, hooks).await;
             last.message = format!("{}\n  {way}", last.message);

@@ -12,9 +12,9 @@ use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::ApplicationSteps;
 use rqchart_core::plan::{Fate, ObjectChange, ObjectRef, Plan};
 
+use super::Request;
 use super::differences::change_of;
 use super::options::ApplyOptions;
-use super::{Reach, Request};
 use crate::connect::kubernetes::ordinal;
 use crate::judge::workloads::has_readiness;
 use crate::observe::inventory::{Inventory, is_same};
@@ -66,14 +66,14 @@ impl<'a> ApplicationPart<'a> {
     }
 
     /// Adds its steps after those of the database.
-    pub(super) fn add_to(self, plan: &mut Plan, is_repair: bool, warnings: &mut Vec<String>) -> ApplicationRun {
+    pub(super) fn add_to(self, plan: &mut Plan, mends_database: bool, warnings: &mut Vec<String>) -> ApplicationRun {
         let Request { desired, facts, .. } = self.request;
-        let is_mere_repair = is_repair && self.checksum == self.applied.checksum && !desired.forces_hooks;
+        let is_mere_repair = mends_database && self.checksum == self.applied.checksum && !desired.intent.forces_hooks();
         let mut next = Applied { revision: Some(next_number(&facts.history)), ..self.applied.clone() };
         let mut steps = ApplicationSteps::default();
         if desired.is_paused() {
             warnings.extend(self.pause_warning());
-            if desired.forces_hooks && !next.needs_install() {
+            if desired.intent.forces_hooks() && !next.needs_install() {
                 next.due.extend(&self.events.now);
             }
         } else if is_mere_repair {
@@ -85,10 +85,10 @@ impl<'a> ApplicationPart<'a> {
             steps = self.steps();
         }
         let sides = self.request.sides();
-        sides.plan_application(&self.held, &mut steps, &|old, new, scope| self.request.plan(old, new, scope));
+        sides.plan_application(&self.held, &mut steps, &|old, new, scope| self.request.planner.plan(old, new, scope));
         let mut temporary = Vec::new();
         if let Some(held) = &mut steps.held {
-            self.request.leave_database(held);
+            self.request.planner.leave_database(held);
             temporary = sides.replace_without_gap(held);
         }
         let has_changes = steps.held.iter().chain([&*plan]).any(|plan| !plan.steps.is_empty());
@@ -128,13 +128,13 @@ impl<'a> ApplicationPart<'a> {
         let Request { desired, facts, .. } = self.request;
         let hooks = plan.steps.iter().flat_map(|step| &step.actions).filter_map(HookRecord::new).collect();
         let is_continued = |last: &&Revision| {
-            let has_same_data = !facts.found.claims.is_empty() && !desired.forces_hooks;
+            let has_same_data = !facts.found.claims.is_empty() && !desired.intent.forces_hooks();
             let unfinished = last.is_at_application().then(|| last.application.wanted_checksum());
             has_same_data && unfinished.or(last.application.interrupted.as_deref()) == Some(&self.checksum)
         };
         ApplicationRecord {
-            forces_hooks: desired.forces_hooks,
-            leaves_database: self.request.reach != Reach::Release,
+            forces_hooks: desired.intent.forces_hooks(),
+            leaves_database: self.request.planner.leaves_database(),
             continues: facts.history.last().filter(is_continued).map(|last| last.number),
             earlier_backup: facts.history.last().and_then(backup_before_failure),
             ..ApplicationRecord::begin(self.applied, next, hooks)
@@ -143,7 +143,7 @@ impl<'a> ApplicationPart<'a> {
 
     /// Warns if a pause changes the application ahead of its hooks. Templates may scale it for the pause.
     fn pause_warning(&self) -> Option<String> {
-        if self.request.desired.forces_hooks {
+        if self.request.desired.intent.forces_hooks() {
             return Some("no hooks run during a pause. They run when it ends".to_owned());
         }
         self.events.now.iter().find(|event| event.is_before_application())?;
@@ -162,7 +162,7 @@ impl<'a> ApplicationPart<'a> {
 
     /// As in Helm, a rollback doesn't bring back the objects that are hooks of an upgrade.
     fn rollback_warnings(&self) -> Vec<String> {
-        if self.request.desired.rollback_to.is_none() {
+        if !self.request.desired.intent.is_rollback() {
             return Vec::new();
         }
         let apply = self.request.facts.commands.rqchart("apply", "--reuse-values");

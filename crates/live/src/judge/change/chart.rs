@@ -31,7 +31,7 @@ pub(super) fn check_dropped(
 ) -> Result<Option<String>, Obstacle> {
     let Some(warning) = warning(history, desired, target) else { return Ok(None) };
     let has_stored_chart = applied_revisions(history).next_back().is_some_and(Revision::has_own_chart);
-    let is_dropped = has_stored_chart && desired.chart.is_none() && desired.rollback_to.is_none();
+    let is_dropped = has_stored_chart && desired.chart.is_none() && !desired.intent.is_rollback();
     if is_dropped && options.protect_chart && !options.allows(DROPPED_CHART) {
         return Err(Obstacle::new(DROPPED_CHART, warning));
     }
@@ -45,7 +45,7 @@ fn warning(history: &[Revision], desired: &Desired, target: &Target) -> Option<S
     };
     let mut deleted = last.objects_and_hooks().0;
     deleted.retain(|object| is_missing(object, &desired.objects));
-    let (number, is_rollback) = (last.number, desired.rollback_to.is_some());
+    let (number, is_rollback) = (last.number, desired.intent.is_rollback());
     let Some(old) = &last.chart else {
         // An older rqchart hasn't stored the chart. Its objects give it away.
         if desired.chart.is_some() || is_rollback || deleted.is_empty() {

@@ -12,7 +12,7 @@ use super::application_only::is_settled;
 use super::desired::Desired;
 use super::differences::change_of;
 use super::facts::Facts;
-use super::ids::{BACKUP_NOT_LOADED, UNHEALTHY, UPLOAD_LOST};
+use super::ids::{BACKUP_NOT_LOADED, UPLOAD_LOST};
 use super::obstacle::Obstacle;
 use super::options::ApplyOptions;
 use crate::connect::activity::Holder;
@@ -113,12 +113,17 @@ impl Change {
         self.history.last()?.awaited_backup()
     }
 
+    /// Makes a change a repair, because a preflight check has found that the cluster isn't healthy. It runs only if the options allow
+    /// that. Nothing else changes the kind of a run before a revert.
+    pub(crate) fn accept_unhealthy_cluster(&mut self) {
+        if self.kind.needs_healthy_cluster() {
+            self.kind = RunKind::Repair(Repair::Pods);
+        }
+    }
+
     /// Adds the obstacles that the options don't allow.
     pub(crate) fn refuse(&mut self, obstacles: impl IntoIterator<Item = Obstacle>) {
         for obstacle in obstacles {
-            if obstacle.id == UNHEALTHY && self.kind.needs_healthy_cluster() {
-                self.kind = RunKind::Repair(Repair::Pods);
-            }
             if !(obstacle.can_be_allowed && self.options.allows(obstacle.id) || self.obstacles.contains(&obstacle)) {
                 self.obstacles.push(obstacle);
             }
@@ -203,8 +208,10 @@ impl Change {
             steps.push(Task::from(&Step::wait_for_workloads(self.application.awaited.clone())));
         }
         let has_application = steps.len() > database_steps;
-        let description = match self.desired.rollback_to {
-            Some(number) if self.desired.leaves_database => format!("rollback of the application to {number}"),
+        let description = match self.desired.intent.rollback_to() {
+            Some(number) if self.desired.intent.is_only_for_application() => {
+                format!("rollback of the application to {number}")
+            }
             Some(number) => format!("rollback to {number}"),
             None if is_new => "install".to_owned(),
             None if self.history.is_empty() => "takeover".to_owned(),
@@ -233,7 +240,7 @@ impl Change {
                 previous: self.previous().into_iter().map(|manifest| manifest.object).collect(),
                 keeps_data: keeps_data(&self.plan),
                 kept: self.kept.clone(),
-                rollback_to: self.desired.rollback_to,
+                rollback_to: self.desired.intent.rollback_to(),
                 temporary: self.application.temporary.iter().map(|manifest| manifest.object.clone()).collect(),
                 first_backup: self.first_backup.clone(),
                 ..Journal::default()

@@ -8,6 +8,7 @@ use rqchart_core::internal::remove_chart_key;
 use rqchart_core::plan::Source;
 use serde_json::Value;
 
+use super::intent::{Intent, Part, Rollback};
 use super::kept_sizes::KeptSize;
 use crate::error::{Error, Result};
 use crate::observe::revision::application;
@@ -15,22 +16,14 @@ use crate::observe::revision::{Revision, StoredChart};
 
 /// The desired state of a release. `Debug` doesn't show its values.
 #[derive(Clone)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub struct Desired {
     pub(crate) release: String,
     pub(crate) values: Value,
     pub(crate) objects: Vec<Manifest>,
     pub(crate) hooks: Vec<Manifest>,
-    /// Whether it is a revision of an rqchart that knew no hooks, so that none may run.
-    pub(super) skips_hooks: bool,
-    pub(super) forces_hooks: bool,
+    pub(crate) intent: Intent,
     pub(crate) chart: Option<StoredChart>,
     pub(crate) source: Source,
-    pub(crate) rollback_to: Option<u32>,
-    /// Whether the run must leave the database as it is, whatever its manifests say.
-    pub(crate) leaves_database: bool,
-    /// Whether it goes back to another application, and so shrinks no volume.
-    pub(super) keeps_sizes: bool,
     /// The volumes that are larger than its revision says.
     pub(crate) kept_sizes: Vec<KeptSize>,
     features: Vec<Line>,
@@ -105,14 +98,10 @@ impl Desired {
             release: release.to_owned(),
             values,
             hooks: take_hooks(&mut objects),
-            skips_hooks: false,
-            forces_hooks: false,
+            intent: Intent::Apply { forces_hooks: false },
             objects,
             chart: None,
             source: Source::Unknown,
-            rollback_to: None,
-            leaves_database: false,
-            keeps_sizes: false,
             kept_sizes: Vec::new(),
             features: Vec::new(),
             warnings: Findings::default(),
@@ -123,8 +112,9 @@ impl Desired {
     pub(crate) fn for_rollback(release: &str, revision: &Revision) -> Self {
         let desired =
             Self::from_objects(release, [revision.objects(), revision.hooks()].concat(), revision.values.clone());
-        let (chart, skips_hooks) = (revision.chart.clone(), revision.hooks.is_empty());
-        Self { rollback_to: Some(revision.number), chart, skips_hooks, ..desired }
+        let has_hooks = !revision.hooks.is_empty();
+        let rollback = Rollback { to: revision.number, part: Part::Release, has_hooks, keeps_sizes: false };
+        Self { intent: Intent::Rollback(rollback), chart: revision.chart.clone(), ..desired }
     }
 
     /// Whether a revision has these values and manifests.
@@ -154,7 +144,7 @@ impl Desired {
     #[must_use]
     #[doc(alias = "run-hooks")]
     pub fn with_upgrade_hooks(self) -> Self {
-        Self { forces_hooks: self.rollback_to.is_none(), ..self }
+        if self.intent.is_rollback() { self } else { Self { intent: Intent::Apply { forces_hooks: true }, ..self } }
     }
 
     /// Says how a shell gets the same manifests, for the steps of another [owner](crate::Owner).

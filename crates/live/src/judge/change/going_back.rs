@@ -5,6 +5,7 @@ use serde_json::Value;
 
 use super::application::with_application_of;
 use super::desired::Desired;
+use super::intent::Part;
 use super::kept_sizes::{keep_sizes, note_in_values};
 use crate::observe::revision::application::{ApplicationRecord, Applied};
 use crate::observe::revision::{Revision, RevisionStatus, StoredChart, last_working_database};
@@ -16,7 +17,7 @@ impl Desired {
     /// Whether a later revision has another application. That also holds when a rollback is repeated.
     pub(crate) fn undoes_application(&self, history: &[Revision]) -> bool {
         let own = self.application_checksum();
-        let mut later = history.iter().filter(|revision| Some(revision.number) > self.rollback_to);
+        let mut later = history.iter().filter(|revision| Some(revision.number) > self.intent.rollback_to());
         later.any(|revision| Self::for_rollback(&self.release, revision).application_checksum() != own)
     }
 
@@ -24,13 +25,13 @@ impl Desired {
     pub(crate) fn with_database_of(mut self, revision: &Revision) -> Self {
         self.objects = with_application_of(&revision.objects_and_hooks().0, &self.objects);
         (self.values, self.chart) = values_with_application_of(revision.values.clone(), &self.values, self.chart);
-        self.leaves_database = true;
+        self.intent.edit_rollback(|rollback| rollback.part = Part::Application);
         self
     }
 
     /// Returns the same with no volume smaller than among the `present` objects.
     pub(crate) fn with_sizes_of(mut self, present: &[Manifest]) -> Self {
-        self.keeps_sizes = true;
+        self.intent.edit_rollback(|rollback| rollback.keeps_sizes = true);
         self.kept_sizes = keep_sizes(&mut self.objects, present);
         if !self.kept_sizes.is_empty() && self.values.is_object() {
             let before = self.values.clone();

@@ -35,8 +35,8 @@ impl Unfinished {
         let journal = last.journal.as_ref()?;
         // A rollback or `--run-hooks` can ask for the same manifests, but with other hooks.
         let is_other_command =
-            desired.rollback_to.is_some() && journal.rollback_to.is_none() && !desired.hooks.is_empty()
-                || desired.forces_hooks && !last.application.forces_hooks;
+            desired.intent.is_rollback() && journal.rollback_to.is_none() && !desired.hooks.is_empty()
+                || desired.intent.forces_hooks() && !last.application.forces_hooks;
         // The revert after an interruption is no result of the command.
         let is_desired = desired.is_stored_in(last) && !is_other_command && last.application.interrupted.is_none();
         let end = if is_desired { journal.steps.len() } else { journal.database_steps() };

@@ -2,13 +2,11 @@
 
 use rqchart::Manifest;
 use rqchart::internal::parts::{ApplicationChange, Parts};
-use rqchart::plan::{Options, plan_with};
-use rqchart_core::plan::{Action, Condition, ObjectChange, Plan, Sources, Step};
+use rqchart_core::plan::{Action, Condition, ObjectChange, Plan, Step};
 use rqchart_core::release::KubeVersion;
 
 use super::application::failure::is_affected;
-use super::application::without_health;
-use super::application_only::{needs_database, with_planned_database};
+use super::planner::Planner;
 use crate::connect::kubernetes::ordinal;
 use crate::error::{Error, Result};
 use crate::judge::workloads::has_readiness;
@@ -53,29 +51,23 @@ pub(crate) fn plan(
     journal: &Journal,
 ) -> Result<RevertPlan> {
     // An old Job would run again, and nobody has seen a plan that says so.
-    let (mut untouched, earlier): (Vec<_>, Vec<_>) = earlier.iter().cloned().partition(|it| it.is_kind("Job"));
-    facts.found.objects.retain(|live| untouched.iter().all(|job| !is_same(job, live)));
-    let options = Options { is_direct: true, has_all_classes: facts.storage.is_some(), ..Options::default() };
-    let claims = facts.found.claims.clone();
-    let mut live = [without_health(&facts.found), claims, facts.storage.unwrap_or_default()].concat();
+    let (jobs, earlier): (Vec<_>, Vec<_>) = earlier.iter().cloned().partition(|it| it.is_kind("Job"));
+    facts.found.objects.retain(|live| jobs.iter().all(|job| !is_same(job, live)));
+    let mut planner = Planner::new(&facts.found, &facts.found.claims, facts.storage.as_deref(), facts.version);
     if kind == Revert::Application {
-        live = with_planned_database(&live, &facts.found, &earlier);
-        untouched.extend(Parts::read(&earlier).database.into_iter().cloned());
+        planner = planner.without_database(&facts.found, &earlier, true);
     }
-    let mut plan = plan_with(&live, &earlier, facts.version, options, |_| Sources::default());
-    plan.leave_out(&untouched.iter().map(Manifest::reference).collect::<Vec<_>>());
+    let mut plan = planner.plan_all(&earlier);
+    plan.leave_out(&jobs.iter().map(Manifest::reference).collect::<Vec<_>>());
+    planner.leave_database(&mut plan);
     let mut temporary = Vec::new();
     if journal.phase().is_application() {
-        temporary = ApplicationChange { old: &live, new: &earlier, hooks: &[] }.replace_without_gap(&mut plan);
+        temporary = ApplicationChange { old: &planner.old, new: &earlier, hooks: &[] }.replace_without_gap(&mut plan);
         if let Some(wait) = wait_for_application(&earlier, &plan.objects) {
             plan.add_rollout(wait);
         }
     }
-    let mut steps = revert_steps(&plan)?;
-    if kind == Revert::Application {
-        steps.retain(|step| !step.actions.iter().any(needs_database));
-    }
-    Ok(RevertPlan { steps, temporary })
+    Ok(RevertPlan { steps: revert_steps(&plan)?, temporary })
 }
 
 /// Returns the ordinal after the last member of a StatefulSet. `None` without a leader.

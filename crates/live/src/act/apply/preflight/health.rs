@@ -14,9 +14,10 @@ use crate::connect::release::Release;
 use crate::connect::rqlite::Access;
 use crate::connect::sent_object::for_server;
 use crate::error::{Error, ErrorKind, Result, answered};
-use crate::judge::change::Change;
 use crate::judge::change::ids::{FORBIDDEN, HOOKS_NEED_DATABASE, UNHEALTHY};
+use crate::judge::change::{Change, Desired};
 use crate::judge::quorum::check_pods;
+use crate::observe::gather::LiveObservation;
 use crate::observe::observation::{Observation, SeenPod};
 
 /// How long a check may take to pass. That is enough for an election.
@@ -25,18 +26,36 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 impl Cluster {
     pub(super) async fn check_health(&self, change: &Change) -> Result<Report> {
         let mut found = Report::default();
+        let healthy = self.check_database(change, &mut found).await?;
+        if hooks_get_present_database(change)
+            && let Some(reason) = self.obstacle_for_hooks(&change.found.objects, healthy).await?
+        {
+            let Desired { release, intent, .. } = &change.desired;
+            found.add(HOOKS_NEED_DATABASE, self.explain_hooks(release, intent.rollback_to(), &reason));
+        }
+        Ok(found)
+    }
+
+    /// Returns the observation that has shown a healthy cluster, if the change needs one.
+    async fn check_database(&self, change: &Change, found: &mut Report) -> Result<Option<LiveObservation>> {
         let mut sets: Vec<_> =
             change.found.objects.iter().filter(|set| runs_rqlite(set) && set.as_set().replicas() > 0).collect();
         sets.sort_by_key(|set| change.desired.objects.iter().all(|new| new.name != set.name));
-        let Some(set) = sets.first() else { return Ok(found) };
-        let Some(release) = self.release_of(&set.name).await? else { return Ok(found) };
+        let Some(set) = sets.first() else { return Ok(None) };
+        let Some(release) = self.release_of(&set.name).await? else { return Ok(None) };
         // The plan reports pods that Kubernetes knows to be broken.
+        let mut healthy = None;
         if change.kind.needs_healthy_cluster() {
-            let check = || async { check_members(&release.observe_settled().await?.seen, &change.desired.objects) };
-            if let Err(error) = answered(self.options.retry_for(TIMEOUT, check).await)? {
-                let status = release.commands().rqchart("status", "");
-                let is_forbidden = error.kind() == ErrorKind::Forbidden;
-                found.add(if is_forbidden { FORBIDDEN } else { UNHEALTHY }, format!("{error}. See {status}"));
+            let check = || async {
+                let current = release.observe_settled().await?;
+                check_members(&current.seen, &change.desired.objects).map(|()| current)
+            };
+            match answered(self.options.retry_for(TIMEOUT, check).await)? {
+                Ok(current) => healthy = Some(current),
+                Err(error) => {
+                    let id = if error.kind() == ErrorKind::Forbidden { FORBIDDEN } else { UNHEALTHY };
+                    found.add(id, format!("{error}. See {}", release.commands().status()));
+                }
             }
         }
         for action in change.actions().collect::<Vec<_>>() {
@@ -55,24 +74,16 @@ impl Cluster {
                 found.add(FORBIDDEN, format!("this change needs a backup, but {error}"));
             }
         }
-        Ok(found)
+        Ok(healthy)
     }
+}
 
-    /// Checks the database for the hooks, if they will get it as it is now.
-    pub(super) async fn check_database_for_hooks(&self, change: &Change) -> Result<Report> {
-        let (mut found, desired) = (Report::default(), &change.desired);
-        let is_running = change.found.objects.iter().any(|set| runs_rqlite(set) && set.as_set().replicas() > 0);
-        let stays = is_running
-            && !change.kind.is_repair()
-            && change.plan.restarts.iter().all(|it| !is_of_database(change, &it.pod));
-        if (stays || change.kind.leaves_database())
-            && change.hooks().into_iter().any(|hook| Hook(hook).runs())
-            && let Some(reason) = self.obstacle_for_hooks(&change.found.objects).await?
-        {
-            found.add(HOOKS_NEED_DATABASE, self.explain_hooks(&desired.release, desired.rollback_to, &reason));
-        }
-        Ok(found)
-    }
+/// Whether a hook runs a pod, and no step restarts or repairs the database before it.
+fn hooks_get_present_database(change: &Change) -> bool {
+    let is_running = change.found.objects.iter().any(|set| runs_rqlite(set) && set.as_set().replicas() > 0);
+    let restarts = change.plan.restarts.iter().any(|it| is_of_database(change, &it.pod));
+    let stays = change.kind.leaves_database() || is_running && !change.kind.is_repair() && !restarts;
+    stays && change.hooks().into_iter().any(|hook| Hook(hook).runs())
 }
 
 fn is_of_database(change: &Change, pod: &str) -> bool {

@@ -23,7 +23,7 @@ impl Cluster {
             let Some(new) = change.desired.objects.iter().find(|new| is_same(new, live)) else { continue };
             let title = change.found.ownership.describe(live);
             // Revisions don't say which objects are extra ones.
-            let is_extra = new.is_extra() || new.release().is_none() || change.desired.rollback_to.is_some();
+            let is_extra = new.is_extra() || new.release().is_none() || change.desired.intent.is_rollback();
             match standing {
                 Standing::Unowned if is_extra => found.warnings.push(format!(
                     "{title} exists and has no owner. This release takes it over, and rqchart delete deletes it with the release"

@@ -29,9 +29,8 @@ impl Cluster {
         let mut unchecked = Vec::new();
         let infra = self.infrastructure(&change.found.claims, &mut unchecked).await?;
         let commands = self.commands(&change.desired.release);
-        let mut is_node_down = false;
-        for pod in infra.stranded(&change.found.pods) {
-            is_node_down = true;
+        let stranded = infra.stranded(&change.found.pods);
+        for pod in &stranded {
             found.warnings.push(format!("{}. See {}", pod.message, commands.rqchart("status", "")));
         }
         let restarts = |pod: &Manifest| change.plan.restarts.iter().any(|it| it.pod == pod.name);
@@ -41,7 +40,7 @@ impl Cluster {
             let voters = state.sets.iter().find(|it| it.name == set.name).map_or(0, Set::voting);
             let is_new = change.change_of(set) == Some(Fate::Added);
             let has_several_nodes = infra.nodes.as_ref().is_some_and(|nodes| nodes.len() > 1);
-            if voters > 2 && has_several_nodes && warns_of_order(change.found.find(set), set, is_node_down) {
+            if voters > 2 && has_several_nodes && warns_of_order(change.found.find(set), set, !stranded.is_empty()) {
                 let apply = commands.rqchart("apply", "--reuse-values --set formation=parallel");
                 let advice = if is_new { "set formation: parallel" } else { &format!("run this afterwards: {apply}") };
                 found.warnings.push(format!("{ORDERED_WARNING}. To avoid that, {advice}"));
@@ -61,10 +60,10 @@ impl Cluster {
     }
 }
 
-/// Whether to warn of the ordered formation: when a change brings its risk, or while a node is down.
+/// Whether to warn of the ordered formation of three or more voters: when a change brings its risk, or while a node is down.
 fn warns_of_order(old: Option<&Manifest>, new: &Manifest, is_node_down: bool) -> bool {
-    let has_risk = |set: &Manifest| set.as_set().is_ordered() && set.as_set().replicas() > 2;
-    has_risk(new) && (is_node_down || !old.is_some_and(has_risk))
+    let had_risk = old.is_some_and(|set| set.as_set().is_ordered() && set.as_set().replicas() > 2);
+    new.as_set().is_ordered() && (is_node_down || !had_risk)
 }
 
 /// The scheduler doesn't look at the operating system of an image.

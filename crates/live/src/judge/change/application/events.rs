@@ -25,7 +25,7 @@ pub(super) struct Events {
 
 /// Returns the version that a run starts from. `checksum` is that of the desired one.
 pub(super) fn applied_version(request: &Request<'_>, whole: &Plan, checksum: &str) -> Applied {
-    let has_database = request.old.iter().any(runs_rqlite);
+    let has_database = request.planner.old.iter().any(runs_rqlite);
     let has_disks = !request.starts_over && !request.facts.found.claims.is_empty();
     match request.facts.history.last() {
         Some(last) if has_database || has_disks => last.application.applied.clone(),
@@ -39,11 +39,11 @@ pub(super) fn applied_version(request: &Request<'_>, whole: &Plan, checksum: &st
 
 pub(super) fn find(request: &Request<'_>, applied: &Applied, is_changed: bool) -> Events {
     let desired = request.desired;
-    let mut events = match desired.rollback_to {
-        _ if desired.skips_hooks => Events::default(),
+    let mut events = match desired.intent.rollback_to() {
+        _ if desired.intent.rollback().is_some_and(|rollback| !rollback.has_hooks) => Events::default(),
         _ if applied.needs_install() => Events { now: Event::INSTALL.into(), ..Events::default() },
         Some(target) => for_rollback(request, applied, target, is_changed),
-        None if is_changed || desired.forces_hooks || !changed_hook_objects(request).is_empty() => {
+        None if is_changed || desired.intent.forces_hooks() || !changed_hook_objects(request).is_empty() => {
             let unfinished_install = applied.due.get(&Event::PostInstall).copied();
             Events { now: Event::UPGRADE.into_iter().chain(unfinished_install).collect(), ..Events::default() }
         }

@@ -64,10 +64,7 @@ impl Attempt<'_> {
     pub(crate) fn own_workloads(self) -> Vec<ObjectRef> {
         let objects = self.revision.objects();
         let changes = self.fallback().map(|fallback| differences(&fallback.objects, &objects));
-        let is_own = |it: &&Manifest| {
-            it.is_kind("Job") || changes.as_ref().is_none_or(|changes| is_affected(it, &objects, changes))
-        };
-        objects.iter().filter(is_own).map(Manifest::reference).collect()
+        own_workloads(&objects, changes.as_deref())
     }
 
     /// Returns the state to revert to, if a failure of the next step calls for that. `unready` are the workloads that it has waited for in vain.
@@ -76,9 +73,10 @@ impl Attempt<'_> {
             return None;
         }
         let fallback = self.fallback()?;
-        let own = self.own_workloads();
+        let objects = self.revision.objects();
+        let changes = differences(&fallback.objects, &objects);
+        let own = own_workloads(&objects, Some(&changes));
         let culprits: Vec<_> = unready.iter().filter(|it| own.contains(it)).collect();
-        let changes = differences(&fallback.objects, &self.revision.objects());
         let is_known_set = |it: &&ObjectRef| {
             let old = fallback.objects.iter().find(|old| old.is_named_by(it));
             it.is_kind("StatefulSet") && old.is_some_and(|old| change_of(&changes, old).is_some())
@@ -132,6 +130,12 @@ impl Attempt<'_> {
         let restart = commands.restart(users.into_iter().map(|it| (it.kind.as_str(), it.name.as_str())))?;
         Some(format!("The database has a new password, and the old pods get it only at a restart: {restart}"))
     }
+}
+
+/// `changes` are those since the state that a revert leads to, if there is one.
+fn own_workloads(objects: &[Manifest], changes: Option<&[ObjectChange]>) -> Vec<ObjectRef> {
+    let is_own = |it: &&Manifest| it.is_kind("Job") || changes.is_none_or(|changes| is_affected(it, objects, changes));
+    objects.iter().filter(is_own).map(Manifest::reference).collect()
 }
 
 /// Whether some changes reach a workload. Those of its ConfigMaps and Secrets count, because a tool such as Reloader restarts it.

@@ -29,7 +29,7 @@ pub(in crate::judge::change) fn check(request: &Request<'_>, plan: &Plan, warnin
         if !(changes_pods && is_paused_by_others(live, new)) {
             continue;
         }
-        if desired.rollback_to.is_some() {
+        if desired.intent.is_rollback() {
             warnings.push(format!("somebody has paused the rollout of {name}. This rollback resumes it"));
             continue;
         }
