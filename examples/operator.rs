@@ -13,6 +13,7 @@
 //! Some changes begin with a backup, which is written to the current folder. In a pod, make that a persistent volume.
 
 use std::env;
+use std::error::Error;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,7 +25,9 @@ use kube::runtime::controller::Action;
 use kube::runtime::{Controller, PredicateConfig, WatchStreamExt, predicates, reflector, watcher};
 use kube::{Api, Client, CustomResource, ResourceExt};
 use rqchart::rqchart_core::plan;
-use rqchart_live::{ApplyOptions, Change, Cluster, Desired, Options, Progress, Proposal, RevisionStatus, Timestamp};
+use rqchart::values::Layer;
+use rqchart::{Findings, Renderer};
+use rqchart_live::{ApplyOptions, Change, Cluster, Desired, Options, Progress, Proposal, ReleaseState, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::sync::Mutex;
@@ -58,7 +61,7 @@ enum Reason {
     InvalidValues,
     /// A preflight check has failed, or the change needs a person.
     Blocked,
-    /// The change has failed, and was undone.
+    /// The change has failed, and was undone. Only another `spec` is tried.
     Reverted,
     Error,
 }
@@ -94,35 +97,52 @@ async fn reconcile(resource: Arc<RqliteCluster>, client: Arc<Client>) -> kube::R
     if resource.metadata.deletion_timestamp.is_some() {
         return Ok(Action::await_change());
     }
-    let outcome = converge(&mut resource, &client).await;
-    let (reason, message) = outcome.unwrap_or_else(|error| (Reason::Error, error.to_string()));
+    // Trying the same values again would restart pods again and again.
+    if is_reverted(&resource) {
+        return Ok(Action::await_change());
+    }
+    let (reason, message, can_retry) = match converge(&mut resource, &client).await {
+        Ok((reason, message)) => (reason, message, true),
+        Err(error) => (Reason::of(&error), error.to_string(), error.can_retry()),
+    };
     write_status(&mut resource, &client, reason, message).await?;
     Ok(match reason {
-        Reason::InvalidValues => Action::await_change(),
-        Reason::Healthy | Reason::Paused | Reason::Reverted => Action::requeue(RESYNC),
-        Reason::Applying | Reason::Unhealthy | Reason::Blocked | Reason::Error => Action::requeue(RETRY),
+        Reason::InvalidValues | Reason::Reverted => Action::await_change(),
+        Reason::Applying | Reason::Unhealthy | Reason::Blocked | Reason::Error if can_retry => Action::requeue(RETRY),
+        _ => Action::requeue(RESYNC),
     })
+}
+
+impl Reason {
+    fn of(error: &rqchart_live::Error) -> Self {
+        if error.release_state() == Some(ReleaseState::Reverted) {
+            Self::Reverted
+        } else if !error.obstacles().is_empty() {
+            Self::Blocked
+        } else if error.source().is_some_and(<dyn Error>::is::<Findings>) {
+            Self::InvalidValues
+        } else {
+            Self::Error
+        }
+    }
+}
+
+/// Whether the status says that the change to the present `spec` was undone.
+fn is_reverted(resource: &RqliteCluster) -> bool {
+    let mut conditions = resource.status.iter().flat_map(|status| &status.conditions);
+    conditions.any(|it| it.reason == "Reverted" && it.observed_generation == resource.metadata.generation)
 }
 
 /// Brings the release to the state of its resource, and returns the reason and the message for the status.
 async fn converge(resource: &mut RqliteCluster, client: &Client) -> Result<(Reason, String), rqchart_live::Error> {
-    let Some(values) = resource.spec.0.clone() else {
+    let Some(values) = resource.spec.0.as_ref().map(Value::to_string) else {
         return Ok((Reason::InvalidValues, "The spec is missing. For the default values, write spec: {}".to_owned()));
     };
     let (name, cluster) = (resource.name_any(), connect(resource, client)?);
-    let desired = match rqchart::render(values.clone(), &cluster.target(&name).await?) {
-        Ok(manifests) => Desired::new(&name, &manifests, values.clone()),
-        Err(findings) => return Ok((Reason::InvalidValues, findings.to_string())),
-    };
+    let spec = Layer::File { name: "spec", text: values.as_bytes() };
+    let desired = Desired::render(&Renderer::built_in(), &cluster.target(&name).await?, &[spec])?;
     // `allow` stays empty, so each risk of data loss is an obstacle. Nobody is here to confirm a manual step.
     let options = ApplyOptions::default().with_confirm(|_| false);
-
-    // Trying the same values again would restart pods again and again.
-    let last = cluster.history(&name).await?.pop();
-    if let Some(last) = last.filter(|last| last.status == RevisionStatus::Reverted && last.values == values) {
-        let failure = last.failure.unwrap_or_default();
-        return Ok((Reason::Reverted, format!("{failure}\nTo try again, change the spec or run rqchart apply")));
-    }
 
     // This also finishes a change in which the operator was killed.
     let resource = &Mutex::new(resource);
@@ -139,7 +159,9 @@ async fn approve(proposal: &Proposal, resource: &mut RqliteCluster, client: &Cli
     if let Some(message) = blocker(change) {
         return ControlFlow::Break(message);
     }
-    if let count @ 1.. = change.plan.steps.len() {
+    if let count @ 1.. = change.plan.steps.len()
+        && change.obstacles.is_empty()
+    {
         // The change doesn't depend on this write. If the error lasts, the write of the result reports it.
         _ = write_status(resource, client, Reason::Applying, format!("The plan has {count} steps")).await;
     }
@@ -151,7 +173,7 @@ fn connect(resource: &RqliteCluster, client: &Client) -> Result<Cluster, rqchart
     let label = label(resource);
     let mut options = Options::default().with_progress(move |progress| {
         if let Progress::Step(text) = progress {
-            eprintln!("{label}: {text}");
+            eprintln!("{} {label}: {text}", if progress.is_warning() { "WARN" } else { "INFO" });
         }
     });
     options.namespace = resource.namespace();
@@ -163,8 +185,9 @@ fn blocker(change: &Change) -> Option<String> {
     if let Some(owner) = &change.owner {
         return Some(format!("{owner} manages this release"));
     }
+    // With obstacles, `deploy_with` changes nothing, and its error has them.
     if !change.obstacles.is_empty() {
-        return Some(change.obstacles.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"));
+        return None;
     }
     let step = change.plan.steps.iter().find(|step| step.actions.iter().any(needs_person))?;
     Some(format!("This step needs a person, so run rqchart apply with the values of the spec: {}", step.text))

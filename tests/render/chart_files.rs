@@ -64,7 +64,7 @@ fn every_example_renders_without_an_error() {
         let merged = values::merge(&[Layer::File { name, text: text.as_bytes() }]);
         assert_eq!(merged.diagnostics(), [], "{name}");
         let rendering = crate::render(merged.values(), &crate::release("rqdb", "default"));
-        let errors: Vec<_> = rendering.diagnostics.iter().filter(|finding| finding.is_error()).collect();
+        let errors: Vec<_> = rendering.findings.iter().filter(|finding| finding.is_error()).collect();
         assert!(
             text.starts_with("# "),
             "{name}: the first line must be a comment, which `rqchart show examples` prints"

@@ -13,8 +13,8 @@ use crate::release;
 
 fn lint(values: &Value) -> Vec<Diagnostic> {
     static KNOWN: Cache<Vec<Diagnostic>> = Cache::new();
-    let findings = || crate::render(values, &release("rqdb", "default")).diagnostics;
-    KNOWN.get(values, || findings().into_iter().filter(Diagnostic::is_error).collect())
+    let findings = || crate::render(values, &release("rqdb", "default")).findings;
+    KNOWN.get(values, || findings().into_iter().map(Diagnostic::from).filter(Diagnostic::is_error).collect())
 }
 
 fn features_of(values: &Value) -> Vec<&'static str> {

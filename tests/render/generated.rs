@@ -83,7 +83,7 @@ fn without_mistakes(mut values: Value, release: &Release) -> Option<Value> {
         values["replicas"] = (1.0 + replicas % 9.0).into();
     }
     loop {
-        let mut findings = render(&values, release).diagnostics.into_iter();
+        let mut findings = render(&values, release).findings.into_iter();
         let Some(finding) = findings.find(|finding| finding.is_error() || SERVER_WARNINGS.contains(&finding.code))
         else {
             return Some(values);

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{fs, thread};
 
-use rqchart::{Chart, Rendering, chart};
+use rqchart::{Chart, Rendered, chart};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::settings::ApiVersion;
 use rqchart_tests::version;
@@ -55,7 +55,7 @@ impl Case {
         self.release.name.to_string()
     }
 
-    pub(crate) fn render(&self) -> Rendering {
+    pub(crate) fn render(&self) -> Rendered {
         render(&self.values, &self.release)
     }
 
@@ -83,9 +83,9 @@ impl Case {
 
     /// Returns the findings as comments, then the manifests. `@VERSION@` stands for the default version of rqlite.
     fn result(&self) -> String {
-        let Rendering { diagnostics, documents, .. } = self.render();
+        let Rendered { findings, documents, .. } = self.render();
         let mut text = String::new();
-        for finding in diagnostics {
+        for finding in findings {
             let _ = writeln!(text, "# {finding}");
         }
         for document in documents {
@@ -164,9 +164,9 @@ fn there_are_few_cases_and_no_unused_files() {
 #[test]
 fn checks_of_manifests_find_nothing_in_valid_cases() {
     for case in cases() {
-        let rendered = RENDERER.render(&case.values, &case.release).unwrap();
+        let rendered = RENDERER.run(rqchart::Operation::Render, &case.values, &case.release).unwrap();
         let checked = case.render();
-        assert_eq!(checked.diagnostics, rendered.diagnostics, "{}", case.name);
+        assert_eq!(checked.findings, rendered.findings, "{}", case.name);
         assert_eq!(checked.documents, rendered.documents, "{}", case.name);
     }
 }

@@ -84,7 +84,7 @@ impl Replacements {
     /// Renders values with these texts. Leaves out the pods' scripts, because they contain no values.
     fn documents(&self) -> Vec<String> {
         let rendering = render(&self.tree(&VALUES), &self.release());
-        assert!(!rendering.documents.is_empty(), "{:?}", rendering.diagnostics);
+        assert!(!rendering.documents.is_empty(), "{:?}", rendering.findings);
         let documents = rendering.documents.into_iter();
         documents.filter(|document| !document.template.contains("scripts")).map(|document| document.text).collect()
     }

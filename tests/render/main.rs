@@ -35,7 +35,7 @@ mod templates;
 
 use std::sync::LazyLock;
 
-use rqchart::{Chart, Manifest, Renderer, Rendering};
+use rqchart::{Chart, Manifest, Rendered, Renderer};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_tests::cache::Cache;
 use serde_json::Value;
@@ -49,8 +49,8 @@ fn release(name: &str, namespace: &str) -> Release {
 }
 
 /// Renders values with the embedded chart and checks the result.
-fn render(values: &Value, release: &Release) -> Rendering {
-    RENDERER.lint(values, release).unwrap_or_else(|error| panic!("{error}\n{values}"))
+fn render(values: &Value, release: &Release) -> Rendered {
+    RENDERER.run(rqchart::Operation::Lint, values, release).unwrap_or_else(|error| panic!("{error}\n{values}"))
 }
 
 /// Returns the manifests of the release `shop`, if the values are valid. Several tests need them for each setting.

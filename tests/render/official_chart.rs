@@ -14,7 +14,7 @@ use crate::{release, render};
 /// Returns the objects of a release `shop`, whose name differs from the chart's.
 fn objects(values: &Value) -> Vec<Manifest> {
     let rendering = render(values, &release("shop", "databases"));
-    let errors: Vec<_> = rendering.diagnostics.iter().filter(|finding| finding.is_error()).collect();
+    let errors: Vec<_> = rendering.findings.iter().filter(|finding| finding.is_error()).collect();
     assert!(errors.is_empty(), "{values}: {errors:?}");
     objects::parse(&rendering.documents).unwrap()
 }
@@ -183,7 +183,7 @@ fn a_restore_that_finds_no_upload_is_an_error() {
     let store = json!({ "bucket": "copies", "path": "db.sqlite" });
     let values = json!({ "backup": { "automatic": { "s3": store, "timestamp": true } }, "restore": { "s3": store } });
     let rendering = render(&values, &release("shop", "databases"));
-    let found = rendering.diagnostics.iter().find(|finding| finding.is_error()).expect("it is an error");
+    let found = rendering.findings.iter().find(|finding| finding.is_error()).expect("it is an error");
     assert_eq!((found.code.name(), found.path.as_str()), ("restore-own-backup", "/restore/s3"));
     assert!(rendering.documents.is_empty());
 }

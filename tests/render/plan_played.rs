@@ -3,7 +3,7 @@
 //! A plan only has manifests and predicts by rules. The simulator plays the same change, with pods that take long to start.
 
 use proptest::prelude::*;
-use rqchart::Rendering;
+use rqchart::Rendered;
 use rqchart::objects;
 use rqchart::plan::plan;
 use rqchart_core::plan::{Kind, Plan, Sources};
@@ -16,17 +16,17 @@ use crate::{release, render};
 /// How many milliseconds each pod is away: longer than an election, but too short for a removal.
 const AWAY: u64 = 30_000;
 
-fn rendered(values: &Value) -> Rendering {
+fn rendered(values: &Value) -> Rendered {
     render(values, &release("rqdb", "default"))
 }
 
-fn between(old: &Rendering, new: &Rendering) -> Plan {
-    let objects = |side: &Rendering| objects::parse(&side.documents).unwrap();
+fn between(old: &Rendered, new: &Rendered) -> Plan {
+    let objects = |side: &Rendered| objects::parse(&side.documents).unwrap();
     plan(&objects(old), &objects(new), &Sources::default())
 }
 
 /// Simulates a change.
-fn simulate(old: &Rendering, steps: Vec<Step>, seed: u64) -> Trace {
+fn simulate(old: &Rendered, steps: Vec<Step>, seed: u64) -> Trace {
     let topology = old.topology.as_ref().unwrap();
     let mut slow = Behaviour::of(topology);
     slow.start_millis = AWAY;

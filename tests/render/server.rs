@@ -68,8 +68,9 @@ impl Server {
     fn apply(&self, case: &Case, skipped: &mut BTreeSet<String>) -> Result<(), String> {
         let known = render(&case.values, &self.release(case).with_api_versions(self.kinds.iter().cloned().collect()));
         let (missing, other): (Vec<Diagnostic>, Vec<Diagnostic>) = known
-            .diagnostics
+            .findings
             .into_iter()
+            .map(Diagnostic::from)
             .filter(Diagnostic::is_error)
             .partition(|found| found.code == Code::ApiMissing);
         if other.iter().any(|found| found.code == Code::KubernetesTooOld) {

@@ -91,7 +91,7 @@ fn template_prints_the_golden_manifests_and_findings() {
         let (code, stdout, stderr) = workdir.run(&line);
         assert_eq!(code, Some(documents.is_empty().into()), "{}: {stderr}", case.name);
         assert!(stdout == bundle::stream(&Vec::from_iter(&documents), "rqlite"), "{}:\n{stdout}", case.name);
-        for finding in case.render().diagnostics {
+        for finding in case.render().findings {
             assert!(stderr.contains(&finding.message), "{}: {finding} is not in:\n{stderr}", case.name);
         }
     }

@@ -24,6 +24,7 @@ fn a_chart_from_a_folder_is_stored_with_the_given_values() {
     // Released programs render by themselves, and may not call `with_chart`.
     let values = renderer.merge(&layers);
     let rendered = Input { renderer: &renderer, target, values: &values }.run(Operation::Render).unwrap();
+    #[expect(deprecated)]
     let released = Desired::new("rqdb", &rendered.into_manifests().unwrap(), values.into_values());
 
     for (desired, given) in [

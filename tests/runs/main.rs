@@ -7,6 +7,7 @@ mod application;
 mod decisions;
 mod disks;
 mod first_backup;
+mod going_back;
 mod incidents;
 mod interrupted;
 mod library;

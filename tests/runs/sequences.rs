@@ -27,6 +27,8 @@ struct Game<'a> {
     folder: &'a TempDir,
     /// The version that a rollback has yet to reach.
     rollback: Option<String>,
+    /// The last version that was ready. `None` if that is unknown, or if a rollback has left it.
+    good: Option<String>,
     /// Whether the last change was interrupted, or has named a Job that goes on.
     may_have_hook: bool,
     voters: u32,
@@ -47,8 +49,12 @@ enum Disturbance {
     SecondRun,
 }
 
+/// A pipeline without a wait ships two versions that crash, and then somebody changes the database.
+const BAD_DAY: [&str; 3] =
+    ["apply --app broken", "apply --app also-broken", "apply --app also-broken --set revision=b"];
+
 fn random_command(random: &mut Random) -> String {
-    let version = random.choose(&["1", "2", "3", "4", "broken"]);
+    let version = random.choose(&["1", "2", "3", "4", "broken", "also-broken"]);
     let flags = [
         "",
         "",
@@ -89,7 +95,13 @@ impl Game<'_> {
     }
 
     fn fork(&self) -> Self {
-        Self { server: self.server.fork(), rollback: self.rollback.clone(), log: self.log.clone(), ..*self }
+        Self {
+            server: self.server.fork(),
+            rollback: self.rollback.clone(),
+            good: self.good.clone(),
+            log: self.log.clone(),
+            ..*self
+        }
     }
 
     fn running(&self) -> Option<String> {
@@ -250,6 +262,14 @@ impl Game<'_> {
             }
             _ => self.rollback = None,
         }
+        // Without a database, a run can't tell whether the version that it finds is to blame.
+        let lacks_database = self.voters == 1 && !self.server.pods.lock().unwrap().down.is_empty();
+        if line.starts_with("delete") || line.starts_with("rollback") || line.contains("paused") || lacks_database {
+            self.good = None;
+        }
+        if let Some(running) = self.running().filter(|it| !it.ends_with("broken")) {
+            self.good = (result == Some(&Ok(())) && !line.contains("paused")).then_some(running);
+        }
         let names_hook = result.is_some_and(|it| it.as_ref().is_err_and(|error| error.contains(STOP)));
         if names_hook {
             let problems = self.person().problems().await;
@@ -284,29 +304,35 @@ impl Game<'_> {
         self.check_way_back().await;
     }
 
-    /// At most two commands bring back the last good application, and delete no volume. The first one prints the second.
+    /// The command of the rule, and at most one that it prints, bring back a working application, and delete no volume.
     async fn check_way_back(&self) {
         let mut game = self.fork();
         game.server.remove_faults(); // a hook that runs is an exception
         let person = game.person();
         let version = |it: &rqchart_live::Revision| it.objects().iter().find_map(|it| version_of(&it.object));
+        let works = |version: Option<String>| version.is_some_and(|it| !it.ends_with("broken"));
         let history = person.cluster.history("rqdb").await.unwrap();
-        let good = history.iter().rfind(|it| it.status == Succeeded && version(it).is_some_and(|it| it != "broken"));
-        let Some(good) = good.filter(|good| version(good) != game.running()) else { return };
-        let desired = Box::pin(person.cluster.earlier_state("rqdb", Some(good.number))).await.unwrap();
+        let has_worked = |it: &rqchart_live::Revision| it.status == Succeeded && works(version(it));
+        if !history.iter().rev().skip(1).any(has_worked) {
+            return;
+        }
+        let desired = Box::pin(person.cluster.earlier_application("rqdb", None)).await;
+        let Ok(desired) = desired else { return game.require(false, "the rule must name a revision") };
         let has_steps = person.cluster.unfinished(&desired).await.unwrap().is_some_and(|it| !it.is_desired);
         if game.server.closure().is_some() || has_steps && !game.server.pods.lock().unwrap().down.is_empty() {
             return;
         }
         let volumes = game.server.volumes();
-        let mut next = Some(format!("rollback {}", good.number));
+        let mut next = Some("rollback --application".to_owned());
+        let expected = game.good.clone().filter(|_| !works(game.running()));
         for _ in 0..2 {
             let Some(line) = next.take() else { break };
             let error = Box::pin(person.run(&line)).await.err().map(|Failure(message)| message);
             game.log.push(format!("$ {line} (the way back)\n  {error:?}"));
             next = error.as_deref().and_then(advised_rollback);
         }
-        game.require(game.running() == version(good), "two commands must bring back the last good application");
+        let is_back = expected.is_none_or(|good| game.running() == Some(good));
+        game.require(is_back, "two commands must bring back the last good application");
         game.require(game.server.volumes().is_superset(&volumes), "going back must delete no volume");
         let is_temporary = |it: &Arc<serde_json::Value>| it["metadata"]["name"] != "web";
         game.require(!game.server.list("deployments").iter().any(is_temporary), "no temporary Deployment may stay");
@@ -355,7 +381,8 @@ async fn play_sequence(seed: u64, folder: &TempDir) {
     let mut random = Random(seed);
     let voters = if seed.is_multiple_of(3) { 3 } else { 1 };
     let log = vec![format!("seed {seed}, {voters} voters")];
-    let mut game = Game { server: namespace(1), folder, rollback: None, may_have_hook: false, voters, size: 1, log };
+    let mut game =
+        Game { server: namespace(1), folder, rollback: None, good: None, may_have_hook: false, voters, size: 1, log };
     let mut line = "apply --app 1".to_owned();
     for _ in 0..COMMANDS {
         if random.below(4) > 0 {
@@ -391,6 +418,11 @@ async fn play_sequence(seed: u64, folder: &TempDir) {
             line = random_command(&mut random);
         }
     }
+    game.remove_faults();
+    for line in ["apply --app 6"].into_iter().chain(BAD_DAY) {
+        Box::pin(game.play(line, Disturbance::None)).await;
+    }
+    Box::pin(game.check_way_back()).await;
 }
 
 /// Plays every second sequence, so that two threads share them.

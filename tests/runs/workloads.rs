@@ -23,7 +23,7 @@ pub struct Workloads {
     pub successes: Vec<String>,
 }
 
-/// Returns the `extraObjects` for a version of the application. The Deployment of the version `broken` can't start.
+/// Returns the `extraObjects` for a version of the application. A Deployment can't start if its version ends in `broken`.
 pub fn objects(version: &str) -> Vec<Value> {
     let pod = |restart: &str| {
         let container = json!({ "name": "app", "image": format!("{IMAGES}{version}"), "envFrom": [{ "configMapRef": { "name": "web" } }] });

@@ -11,8 +11,8 @@ use crate::drill::variant::Variant;
 pub fn render(values: &Value) -> Vec<Manifest> {
     let chart = Chart::embedded();
     let release = Release::new("rqdb", "default", chart.info().clone(), KubeVersion::DEFAULT).unwrap();
-    let rendering = Renderer::new(chart).unwrap().lint(values, &release).unwrap();
-    assert!(!rendering.documents.is_empty(), "{:?}", rendering.diagnostics);
+    let rendering = Renderer::new(chart).unwrap().run(rqchart::Operation::Lint, values, &release).unwrap();
+    assert!(!rendering.documents.is_empty(), "{:?}", rendering.findings);
     rqchart::objects::parse(&rendering.documents).unwrap()
 }
 

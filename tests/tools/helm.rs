@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use rqchart::{Chart, Document, Renderer, Rendering, archive, bundle, chart, export, objects, plan};
+use rqchart::{Chart, Document, Rendered, Renderer, archive, bundle, chart, export, objects, plan};
 use rqchart_core::plan::Sources;
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_tests::api_server::ApiServer;
@@ -35,11 +35,11 @@ fn run(mut helm: Command, folder: &Path, arguments: &[&str]) -> Result<String, S
     if output.status.success() { Ok(text(&output.stdout)) } else { Err(text(&output.stdout) + &text(&output.stderr)) }
 }
 
-fn render(namespace: &str, values: &Value) -> Rendering {
+fn render(namespace: &str, values: &Value) -> Rendered {
     let chart = Chart::embedded();
     let release = Release::new("rqdb", namespace, chart.info().clone(), KubeVersion::DEFAULT).unwrap();
-    let rendering = Renderer::new(chart).unwrap().render(values, &release).unwrap();
-    assert!(!rendering.documents.is_empty(), "{:?}", rendering.diagnostics);
+    let rendering = Renderer::new(chart).unwrap().run(rqchart::Operation::Render, values, &release).unwrap();
+    assert!(!rendering.documents.is_empty(), "{:?}", rendering.findings);
     rendering
 }
 
@@ -49,7 +49,7 @@ fn write<T: AsRef<[u8]>>(folder: &Path, files: impl IntoIterator<Item = (String,
 
 /// Writes the chart of a release into the folder `chart`, and returns its documents.
 fn export(folder: &Path, namespace: &str, values: &Value) -> Vec<Document> {
-    let Rendering { topology, documents, .. } = render(namespace, values);
+    let Rendered { topology, documents, .. } = render(namespace, values);
     let _ = fs::remove_dir_all(folder.join("chart"));
     let files = export::helm::chart_files(&topology.unwrap(), &documents, Chart::embedded().info());
     write(&folder.join("chart"), files);

@@ -35,7 +35,8 @@ fn kustomize_returns_the_rendered_objects() {
     let renderer = Renderer::new(Chart::embedded()).unwrap();
     let release = Release::new("rqdb", "db", renderer.chart().info().clone(), KubeVersion::DEFAULT).unwrap();
     for (name, text) in chart::examples() {
-        let rendering = renderer.render(values::file(name, text.as_bytes()).values(), &release).unwrap();
+        let rendering =
+            renderer.run(rqchart::Operation::Render, values::file(name, text.as_bytes()).values(), &release).unwrap();
         let files = bundle::files(&rendering.documents.iter().collect::<Vec<_>>(), "rqlite");
         let folder = tempfile::tempdir().unwrap();
         write(folder.path(), &files);

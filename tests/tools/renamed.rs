@@ -16,8 +16,10 @@ use crate::kustomize::builder;
 fn render(values: &str) -> String {
     let renderer = Renderer::new(Chart::embedded()).unwrap();
     let release = Release::new("rqdb", "db", renderer.chart().info().clone(), KubeVersion::DEFAULT).unwrap();
-    let rendering = renderer.lint(values::file("values.yaml", values.as_bytes()).values(), &release).unwrap();
-    assert!(!rendering.documents.is_empty(), "{:?}", rendering.diagnostics);
+    let rendering = renderer
+        .run(rqchart::Operation::Lint, values::file("values.yaml", values.as_bytes()).values(), &release)
+        .unwrap();
+    assert!(!rendering.documents.is_empty(), "{:?}", rendering.findings);
     bundle::stream(&rendering.documents.iter().collect::<Vec<_>>(), "rqlite")
 }
 

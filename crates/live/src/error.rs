@@ -1,14 +1,34 @@
 //! Why an operation has failed.
 
+mod obstacle;
+
 use std::fmt;
 use std::io;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::path::Path;
 use std::sync::Arc;
 
+pub use obstacle::Obstacle;
+
 /// Why an operation has failed. The message says what to do, and never contains a password.
 ///
 /// The message includes the causes. [`source`](std::error::Error::source) has the error of kube or of the system, for programs.
+/// If you print the chain of sources, as `anyhow` does, use [`without_source`](Self::without_source).
+///
+/// # Example
+///
+/// ```no_run
+/// # async fn example(cluster: rqchart_live::Cluster, desired: rqchart_live::Desired) {
+/// use rqchart_live::{ApplyOptions, ReleaseState};
+///
+/// match cluster.deploy(&desired, &ApplyOptions::default()).await {
+///     Ok(revision) => println!("revision {}", revision.number),
+///     Err(error) if error.can_retry() => println!("trying again later: {error}"),
+///     Err(error) if error.release_state() == Some(ReleaseState::Reverted) => println!("undone: {error}"),
+///     Err(error) => println!("{} checks have refused: {error}", error.obstacles().len()),
+/// }
+/// # }
+/// ```
 #[derive(Debug, Clone)]
 pub struct Error {
     kind: ErrorKind,
@@ -18,6 +38,22 @@ pub struct Error {
     source: Option<Arc<dyn std::error::Error + Send + Sync>>,
     is_transport: bool,
     detail: Option<Detail>,
+    state: Option<ReleaseState>,
+    obstacles: Box<[Obstacle]>,
+}
+
+/// What a change that has failed has left of its release.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ReleaseState {
+    /// The change hasn't begun.
+    Unchanged,
+    /// The change has stopped between its steps. The same call goes on there.
+    Unfinished,
+    /// The change was undone, and the release is in its last working state.
+    Reverted,
+    /// Some steps of the change stay. The message says which, and how to go back.
+    HalfChanged,
 }
 
 /// What callers need to know about an error, apart from its kind.
@@ -56,8 +92,42 @@ impl Error {
         self.kind
     }
 
+    /// Returns what has become of the release, if the error comes from planning, applying or finishing a change.
+    pub fn release_state(&self) -> Option<ReleaseState> {
+        self.state
+    }
+
+    /// Returns the preflight checks that have refused a change.
+    pub fn obstacles(&self) -> &[Obstacle] {
+        &self.obstacles
+    }
+
+    /// Returns the same error without its [`source`](std::error::Error::source), so that a printed chain has each cause once.
+    #[must_use]
+    pub fn without_source(self) -> Self {
+        Self { source: None, ..self }
+    }
+
+    /// Sets the state of the release, unless the code that knows more has done so.
+    pub(crate) fn with_state(self, state: ReleaseState) -> Self {
+        Self { state: self.state.or(Some(state)), ..self }
+    }
+
+    pub(crate) fn with_obstacles(self, obstacles: Vec<Obstacle>) -> Self {
+        Self { obstacles: obstacles.into(), ..self }
+    }
+
     fn new(kind: ErrorKind, message: String) -> Self {
-        Self { kind, message, advice: Vec::new(), source: None, is_transport: false, detail: None }
+        Self {
+            kind,
+            message,
+            advice: Vec::new(),
+            source: None,
+            is_transport: false,
+            detail: None,
+            state: None,
+            obstacles: Box::default(),
+        }
     }
 
     pub(crate) fn forbidden(message: impl Into<String>) -> Self {

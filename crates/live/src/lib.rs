@@ -76,7 +76,7 @@ pub use act::users::{UserEdit, UsersChange};
 pub use connect::cluster::Cluster;
 pub use connect::registry::{PulledChart, Registries};
 pub use connect::release::Release;
-pub use error::{Error, ErrorKind};
+pub use error::{Error, ErrorKind, ReleaseState};
 pub use judge::change::{ApplyOptions, Change, Desired, Obstacle, Unfinished};
 pub use judge::comparison::{Comparison, Difference, NotCompared};
 pub use judge::problems::{Problem, ProblemKind};
@@ -89,6 +89,8 @@ pub use observe::list::ReleaseSummary;
 pub use observe::logs::{LogLine, LogOptions, Logs};
 pub use observe::observation::{Backups, Certificate, Disk};
 pub use observe::owner::Owner;
+#[doc(hidden)] // for the CLI
+pub use observe::revision::versions::VersionRecord;
 pub use observe::revision::{Revision, RevisionStatus};
 pub use observe::rows::TableDifference;
 pub use observe::scheduled::ScheduledCopy;

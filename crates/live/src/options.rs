@@ -98,6 +98,13 @@ pub enum Progress<'a> {
     },
 }
 
+impl Progress<'_> {
+    /// Returns whether it is a step that warns of something. Its text begins with `warning: `.
+    pub fn is_warning(&self) -> bool {
+        matches!(self, Self::Step(text) if text.trim_start().starts_with("warning: "))
+    }
+}
+
 /// A user of rqlite. `Debug` doesn't show the password.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Login {

@@ -3,6 +3,8 @@
 //! It compiles with every later version. Add to it, but never change what is here. Functions whose names begin with `_` would
 //! need a cluster, so they are only compiled.
 
+#![expect(deprecated)]
+
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::Duration;

@@ -53,6 +53,8 @@ fn render(renderer: &Renderer, number: u32) {
     );
     let values = renderer.merge(&[Layer::File { name: "values.yaml", text: text.as_bytes() }]);
     let target = Target { name: format!("rqdb-{number}"), ..Target::default() };
-    let rendering = Input { renderer, target: &target, values: &values }.render().expect("the chart renders");
+    let rendering = Input { renderer, target: &target, values: &values }
+        .run(rqchart::Operation::Render)
+        .expect("the chart renders");
     assert!(!black_box(rendering).documents.is_empty());
 }

@@ -37,6 +37,7 @@ pub(crate) mod modules {
 
 pub(crate) mod input {
     pub use super::place;
+    #[expect(deprecated)]
     pub use super::rendering::render;
     pub use crate::findings::locate_all as located;
 }

@@ -119,6 +119,7 @@ pub use chart::Chart;
 #[cfg(feature = "package")]
 #[doc(inline)]
 pub use chart::archive;
+#[expect(deprecated)]
 pub use compat::rendering::Rendering;
 pub use document::Document;
 pub use error::Error;

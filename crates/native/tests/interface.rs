@@ -1,5 +1,7 @@
 //! What programs can rely on: the same result for each kind of input, one error with all mistakes, and threads.
 
+#![expect(deprecated, reason = "released programs use these items")]
+
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::thread;

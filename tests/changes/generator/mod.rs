@@ -169,8 +169,8 @@ impl fmt::Display for Pair {
 pub fn render(values: &Value) -> Option<Vec<Manifest>> {
     static RENDERER: LazyLock<Renderer> = LazyLock::new(|| Renderer::new(Chart::embedded()).unwrap());
     let release = Release::new(RELEASE, "default", Chart::embedded().info().clone(), KubeVersion::DEFAULT).unwrap();
-    let rendering = RENDERER.lint(values, &release).unwrap();
-    let is_valid = !rendering.diagnostics.iter().any(rqchart_core::diagnostic::Diagnostic::is_error);
+    let rendering = RENDERER.run(rqchart::Operation::Lint, values, &release).unwrap();
+    let is_valid = !rendering.findings.iter().any(|it| it.is_error());
     is_valid.then(|| objects::parse(&rendering.documents).unwrap())
 }
 

@@ -7,7 +7,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use rqchart::{Chart, Renderer, Rendering};
+use rqchart::{Chart, Rendered, Renderer};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::topology::Topology;
 use serde::Deserialize as _;
@@ -187,7 +187,7 @@ fn hosted() -> Value {
     json!({ "fullnameOverride": format!("{PREFIX}rqdb"), "extraEnv": variables })
 }
 
-fn render(case: &Case, more: &Value) -> Outcome<Rendering> {
+fn render(case: &Case, more: &Value) -> Outcome<Rendered> {
     let mut values = json!({
         "replicas": case.replicas,
         "formation": case.formation.to_string(),
@@ -221,8 +221,8 @@ fn render(case: &Case, more: &Value) -> Outcome<Rendering> {
     let chart = Chart::embedded();
     let release = Release::new("rqdb", "default", chart.info().clone(), KubeVersion::DEFAULT).map_err(debug_failure)?;
     let renderer = Renderer::new(chart).map_err(Failure::new)?;
-    let rendering = renderer.render(&values, &release).map_err(Failure::new)?;
-    if let Some(finding) = rendering.diagnostics.first().filter(|_| rendering.documents.is_empty()) {
+    let rendering = renderer.run(rqchart::Operation::Render, &values, &release).map_err(Failure::new)?;
+    if let Some(finding) = rendering.findings.first().filter(|_| rendering.documents.is_empty()) {
         return Err(debug_failure(finding).context(values));
     }
     Ok(rendering)

@@ -6,7 +6,7 @@ use clap::{Args, Subcommand, ValueEnum};
 use rqchart::Manifest;
 use rqchart::plan::state;
 use rqchart_core::plan::SetRole;
-use rqchart_live::{Cluster, Revision, RevisionStatus, Timestamp};
+use rqchart_live::{Cluster, Revision, RevisionStatus, Timestamp, VersionRecord};
 use serde::{Serialize, Serializer};
 use serde_json::json;
 
@@ -85,6 +85,10 @@ struct Row {
     paused: bool,
     chart: Option<String>,
     chart_source: Option<String>,
+    /// Whether its application has been seen ready.
+    was_ready: Option<bool>,
+    /// Whether somebody has gone back from its application.
+    given_up: bool,
 }
 
 fn whole_seconds<S: Serializer>(time: &Timestamp, serializer: S) -> Result<S::Ok, S::Error> {
@@ -92,7 +96,7 @@ fn whole_seconds<S: Serializer>(time: &Timestamp, serializer: S) -> Result<S::Ok
 }
 
 impl Row {
-    fn new(revision: Revision) -> Self {
+    fn new((revision, version): (Revision, Option<VersionRecord>)) -> Self {
         let objects = revision.objects();
         let paused = objects.iter().any(Manifest::is_paused);
         let voters = state(&objects).sets.into_iter().find(|set| matches!(set.role, SetRole::Voters { .. }));
@@ -100,10 +104,33 @@ impl Row {
         let (chart, chart_source) = (revision.chart_label(), revision.chart_source().map(str::to_owned));
         let Revision { number, time, status, description, failure, .. } = revision;
         let replicas = replicas.flatten();
-        Self { revision: number, time, status, replicas, image, description, failure, paused, chart, chart_source }
+        let VersionRecord { was_ready, is_given_up: given_up, .. } = version.unwrap_or_default();
+        Self {
+            revision: number,
+            time,
+            status,
+            replicas,
+            image,
+            description,
+            failure,
+            paused,
+            chart,
+            chart_source,
+            was_ready,
+            given_up,
+        }
     }
 
-    fn cells(&self, detail: Detail) -> [String; 7] {
+    fn application(&self) -> Option<&'static str> {
+        match (self.was_ready, self.given_up) {
+            (_, true) => Some("given up"),
+            (Some(true), _) => Some("was ready"),
+            (Some(false), _) => Some("not ready"),
+            (None, _) => None,
+        }
+    }
+
+    fn cells(&self, detail: Detail) -> [String; 8] {
         let failure = self.failure.as_ref().and_then(|text| text.lines().next()).map(|line| format!(": {line}"));
         [
             self.revision.to_string(),
@@ -112,6 +139,7 @@ impl Row {
             if self.paused { "paused".to_owned() } else { cell(self.replicas) },
             cell(self.image.as_ref().map(|image| detail.image(image))),
             cell(self.chart.as_ref()),
+            cell(self.application()),
             format!("{}{}", self.description, failure.unwrap_or_default()),
         ]
     }
@@ -121,10 +149,16 @@ pub(crate) fn history(args: &HistoryArgs) -> Result<Verdict, Failure> {
     args.cluster.run(async |cluster| {
         let history = read(&cluster, &args.cluster).await?;
         let older = args.max.map_or(0, |max| history.len().saturating_sub(max.get()));
-        let hidden: &[_] = if history.iter().any(Revision::has_own_chart) { &[] } else { &["CHART"] };
-        let rows: Vec<_> = history.into_iter().skip(older).map(Row::new).collect();
-        let head = ["REVISION", "TIME", "STATUS", "REPLICAS", "IMAGE", "CHART", "DESCRIPTION"];
-        let table = |detail| text::table_without(hidden, head, rows.iter().map(|row| row.cells(detail)));
+        let has_chart = history.iter().any(Revision::has_own_chart);
+        let versions = Revision::version_records(&history);
+        let rows: Vec<_> = history.into_iter().zip(versions).skip(older).map(Row::new).collect();
+        let has_application = rows.iter().any(|row| row.application().is_some());
+        let hidden: Vec<_> = [(!has_chart).then_some("CHART"), (!has_application).then_some("APPLICATION")]
+            .into_iter()
+            .flatten()
+            .collect();
+        let head = ["REVISION", "TIME", "STATUS", "REPLICAS", "IMAGE", "CHART", "APPLICATION", "DESCRIPTION"];
+        let table = |detail| text::table_without(&hidden, head, rows.iter().map(|row| row.cells(detail)));
         let text = match args.output {
             Format::Json => report::json::indented(&rows),
             Format::Text => Detail::fitting(Width::of_stdout(), table),

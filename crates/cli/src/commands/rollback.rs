@@ -13,10 +13,10 @@ pub(crate) struct RollbackArgs {
     /// Name of the release [default: the only one in the namespace]
     #[arg(value_name = "RELEASE")]
     release: Option<String>,
-    /// Number from rqchart history [default: the last successful revision before the current one]
+    /// Number from rqchart history [default: the last successful revision before the current one; with --application, the last working version]
     #[arg(value_name = "REVISION")]
     revision: Option<u32>,
-    /// Take only the application back, and leave the whole database as it is
+    /// Take only the application back, to the last version that has worked before the newest attempt to change it. Leave the whole database as it is
     #[arg(long)]
     application: bool,
     #[command(flatten)]

@@ -278,6 +278,9 @@ async fn report_success(
             "\nThe application isn't ready yet:\n{unready}rqchart status shows it later, and --wait waits for it."
         ))?;
     }
+    for reminder in revision.reminders() {
+        print_prose(&format!("\n{reminder}"))?;
+    }
     Ok(Verdict::Fine)
 }
 

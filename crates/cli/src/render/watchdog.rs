@@ -93,7 +93,7 @@ mod tests {
     fn the_built_in_chart_is_not_watched() {
         let renderer = Renderer::new(Chart::embedded()).unwrap().with_runner(|_| panic!("the runner was called"));
         let input = Input { renderer: &renderer, target: &Target::default(), values: &renderer.merge(&[]) };
-        assert!(!input.render().unwrap().documents.is_empty());
+        assert!(!input.run(rqchart::Operation::Render).unwrap().documents.is_empty());
     }
 
     #[test]

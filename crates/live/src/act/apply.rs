@@ -14,6 +14,7 @@ mod foreign_fields;
 mod given_up_restore;
 mod interruption;
 mod leftovers;
+mod lingering_fields;
 mod preflight;
 mod removed_fields;
 mod resume;
@@ -23,6 +24,8 @@ mod run;
 mod stranded_pods;
 mod takeover;
 
+use std::sync::atomic::{AtomicBool, Ordering};
+
 use futures_util::FutureExt as _;
 use k8s_openapi::api::core::v1::Namespace;
 use serde_json::json;
@@ -31,9 +34,10 @@ use crate::connect::activity::{Holder, only_waiting};
 use crate::connect::cluster::Cluster;
 use crate::connect::guard::Guard;
 use crate::connect::kubernetes::runs_rqlite;
-use crate::error::{ErrorKind, Result};
+use crate::error::{ErrorKind, ReleaseState, Result, permitted};
 use crate::judge::change::{self, ApplyOptions, Change, Desired, Obstacle};
 use crate::observe::revision::Revision;
+use crate::observe::revision::application::ApplicationRecord;
 use run::Run;
 
 pub use backup_stores::StoreCheck;
@@ -51,6 +55,7 @@ pub(super) struct Planning {
 impl Planning {
     pub(super) async fn plan_and_check(self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
         let mut change = self.stage.plan_change(desired, options).await?;
+        change.describe_rollback().inspect(|sentence| self.stage.options.step(sentence));
         if change.owner.is_none() {
             Box::pin(self.stage.run_preflight_checks(&mut change)).await?; // a large future
         }
@@ -68,8 +73,11 @@ impl Cluster {
     /// If the release can't be read, another run is changing it, or an interrupted one must be [finished](Self::finish) first.
     #[doc(alias = "preflight", alias = "dry run")]
     pub async fn prepare_apply(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
-        Obstacle::check_ids(&options.allow)?;
-        self.begin_planning(desired).await?.plan_and_check(desired, options).await
+        let prepare = async {
+            Obstacle::check_ids(&options.allow)?;
+            self.begin_planning(desired).await?.plan_and_check(desired, options).await
+        };
+        prepare.boxed().await.map_err(|error| error.with_state(ReleaseState::Unchanged))
     }
 
     /// Reads what a plan without the lock needs. Fails if another run is at work, unless a rollback may stop it.
@@ -101,6 +109,19 @@ impl Cluster {
     }
 
     pub(super) async fn apply_with(&self, change: &Change, options: &ApplyOptions) -> Result<Revision> {
+        let has_begun = AtomicBool::new(false);
+        let result = self.lock_and_apply(change, options, &has_begun).boxed().await;
+        let state = if has_begun.into_inner() { ReleaseState::Unfinished } else { ReleaseState::Unchanged };
+        result.map_err(|error| error.with_state(state))
+    }
+
+    /// A lost lock drops the work, so `has_begun` must outlive it.
+    async fn lock_and_apply(
+        &self,
+        change: &Change,
+        options: &ApplyOptions,
+        has_begun: &AtomicBool,
+    ) -> Result<Revision> {
         change.check_allowed()?;
         if change.options.create_namespace && self.api.get::<Namespace>(self.namespace()).await?.is_none() {
             let namespace =
@@ -114,14 +135,15 @@ impl Cluster {
         if let Some(holder) = &change.waiting_run {
             lock.ask_to_stop(holder).await?;
         }
-        lock.hold(self.apply_locked(change, options)).await
+        lock.hold(self.apply_locked(change, options, has_begun)).await
     }
 
-    async fn apply_locked(&self, change: &Change, options: &ApplyOptions) -> Result<Revision> {
+    async fn apply_locked(&self, change: &Change, options: &ApplyOptions, has_begun: &AtomicBool) -> Result<Revision> {
         // This stage begins under the lock, so it has no answer from the first plan.
         let stage = Box::pin(self.read_ahead(&change.desired)).await;
         let now = change.confirm(stage.plan_change(&change.desired, options).await?)?;
         drop(stage);
+        has_begun.store(true, Ordering::Relaxed);
         let run = Box::pin(self.run_change(&now));
         let revision = self.with_clients((&now.desired.release, options), now.loads_backup(), run).await?;
         self.end_given_up_restore(&now).boxed().await.map(|()| revision)
@@ -149,23 +171,42 @@ impl Cluster {
             self.remove_notes(found).await?;
         }
         if let Some(last) = change.same_revision() {
-            let mut awaited = desired.objects.clone();
-            awaited.retain(|object| change.application.awaited.iter().any(|it| object.is_named_by(it)));
-            if !awaited.is_empty() {
-                only_waiting(self.wait_for_workloads(&awaited, &desired.objects)).await?;
-            }
-            let mut revision = last.clone();
-            if change.kind.leaves_database() {
-                revision.stranded_pods.extend(Box::pin(self.database_trouble(&desired.objects)).await);
-            }
-            return Ok(revision);
+            return self
+                .keep_revision(change, last.clone())
+                .boxed()
+                .await
+                .map_err(|it| it.with_state(ReleaseState::Unchanged));
         }
         Run::new(self, &desired.release, options, change.revision(), history.clone()).start().await
+    }
+
+    /// Ends a run that has nothing to change. It can still wait for the application, and record that it is ready.
+    async fn keep_revision(&self, change: &Change, mut revision: Revision) -> Result<Revision> {
+        let desired = &change.desired;
+        let mut record =
+            ApplicationRecord { versions: change.application.record.versions.clone(), ..revision.application.clone() };
+        let mut awaited = desired.objects.clone();
+        awaited.retain(|object| change.application.awaited.iter().any(|it| object.is_named_by(it)));
+        if !awaited.is_empty() {
+            only_waiting(self.wait_for_workloads(&awaited, &desired.objects)).await?;
+            record.note_readiness(true);
+        }
+        let has_worked =
+            |record: &ApplicationRecord| record.versions.get(&record.applied.checksum).was_ready == Some(true);
+        if has_worked(&record) && !has_worked(&revision.application) {
+            revision.application = record;
+            permitted(self.save_revision(&desired.release, &revision).await)?;
+        }
+        if change.kind.leaves_database() {
+            revision.stranded_pods.extend(Box::pin(self.database_trouble(&desired.objects)).await);
+        }
+        Ok(Revision { reminders: change.application.reminders.clone(), ..revision })
     }
 
     async fn plan_change(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
         let history = self.own_history(&desired.release).await?;
         change::check_request(desired, self.namespace(), &history)?;
+        let desired = &desired.clone().with_kept_sizes(&history);
         change::decide(desired, options, Box::pin(self.gather_facts(desired, options, history)).await?)
     }
 }

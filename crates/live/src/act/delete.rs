@@ -130,7 +130,7 @@ impl Cluster {
         let mut sorted = self.sort_objects(release, scope).await?;
         // An earlier deletion or another tool may have started a hook, too.
         for hook in sorted.deleted.iter().filter(|it| scope.with_hooks && has_hook_annotation(it) && Hook(it).runs()) {
-            self.wait_until_ended(release, hook).await?;
+            self.wait_until_ended(release, hook, self.options.timeout).await?;
         }
         if Box::pin(self.run_delete_hooks(release, &mut sorted.hooks, PRE_DELETE)).await? {
             sorted = self.sort_objects(release, scope).await?; // with the objects of these hooks

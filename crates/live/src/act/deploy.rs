@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use crate::connect::cluster::Cluster;
-use crate::error::{ErrorKind, Result};
+use crate::error::{Error, ErrorKind, ReleaseState, Result};
 use crate::judge::change::{ApplyOptions, Change, Desired, Obstacle, Unfinished};
 use crate::judge::problems::ProblemKind;
 use crate::observe::revision::Revision;
@@ -91,19 +91,23 @@ impl Cluster {
         mut ask: impl FnMut(Proposal) -> Answer,
     ) -> Result<ControlFlow<Reason, Deployed>> {
         let mut options = options.clone();
-        Obstacle::check_ids(&options.allow)?;
-        let mut planning = self.begin_planning(desired).await?;
-        if let Some(unfinished) = planning.stage.find_unfinished(desired).await? {
+        let unchanged = |error: Error| error.with_state(ReleaseState::Unchanged);
+        Obstacle::check_ids(&options.allow).map_err(unchanged)?;
+        let mut planning = self.begin_planning(desired).await.map_err(unchanged)?;
+        if let Some(unfinished) = planning.stage.find_unfinished(desired).await.map_err(unchanged)? {
+            if let Some(number) = desired.intent.rollback_to() {
+                self.options.step(&format!("Going back to revision {number}"));
+            }
             if let ControlFlow::Break(reason) = ask(Proposal::Finish(unfinished.clone())).await {
                 return Ok(ControlFlow::Break(reason));
             }
             if let Some(revision) = Box::pin(self.finish_first(&unfinished, desired, &mut options)).await? {
                 return Ok(ControlFlow::Continue(Deployed { revision, change: None }));
             }
-            planning = self.begin_planning(desired).await?;
+            planning = self.begin_planning(desired).await.map_err(unchanged)?;
         }
 
-        let mut change = Box::pin(planning.plan_and_check(desired, &options)).await?;
+        let mut change = Box::pin(planning.plan_and_check(desired, &options)).await.map_err(unchanged)?;
         change.warnings.extend(options.first_copy.iter().flat_map(|backup| backup.warnings.clone()));
         let change = Arc::new(change);
         if let ControlFlow::Break(reason) = ask(Proposal::Apply(Arc::clone(&change))).await {

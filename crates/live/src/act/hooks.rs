@@ -135,7 +135,7 @@ impl HookRun<'_> {
             return Ok(false);
         }
         if hook.runs() {
-            self.cluster.wait_until_ended(self.release, &owned.object).await?;
+            self.cluster.wait_until_ended(self.release, &owned.object, self.cluster.options.timeout).await?;
         }
         let options = &self.cluster.options;
         options.retry(|| owned.delete(DeleteParams::background())).await?;

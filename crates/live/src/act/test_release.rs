@@ -77,11 +77,12 @@ impl Cluster {
         let render = |replicas: u32| {
             let mut values = values.clone();
             values["replicas"] = replicas.into();
-            let rendering =
-                renderer.render(&values, &target).map_err(|error| Error::cannot("render the chart", error))?;
+            let rendering = renderer
+                .run(rqchart::Operation::Render, &values, &target)
+                .map_err(|error| Error::cannot("render the chart", error))?;
             let manifests =
                 rendering.into_manifests().map_err(|it| Error::refused(format!("with {replicas} replicas: {it}")))?;
-            Ok::<_, Error>(Desired::new(&release, &manifests, values))
+            Ok::<_, Error>(Desired::from_manifests(&release, &manifests, values))
         };
         let mut sizes = [render(3)?, render(5)?, render(6)?];
         let [(application, objects), ..] = sizes.each_mut().map(|size| application::fit_for_test(&release, size));

@@ -168,12 +168,15 @@ impl Cluster {
     }
 
     /// Waits until no container of a Job or a pod runs, so that deleting it stops no work halfway.
-    pub(super) async fn wait_until_ended(&self, release: &str, workload: &Manifest) -> Result<()> {
+    pub(super) async fn wait_until_ended(&self, release: &str, workload: &Manifest, limit: Duration) -> Result<()> {
         let check = || async {
             let seen = SeenWorkload::read(&self.api, workload).await?;
             let Some(pod) = seen.as_ref().and_then(SeenWorkload::running_pod) else { return Ok(()) };
             Err(Error::failed(format!("{} can't be deleted while {} runs", reference(workload), pod.name)))
         };
-        self.options.retry(check).await.map_err(|error| error.and(&self.commands(release).way_to_stop(workload)))
+        self.options
+            .retry_for(limit, check)
+            .await
+            .map_err(|error| error.and(&self.commands(release).way_to_stop(workload)))
     }
 }

@@ -81,6 +81,10 @@ impl Commands {
         )
     }
 
+    pub(crate) fn rollback(&self, number: u32, is_only_for_application: bool) -> String {
+        self.rqchart("rollback", &format!("{number}{}", if is_only_for_application { " --application" } else { "" }))
+    }
+
     pub(crate) fn status(&self) -> String {
         self.rqchart("status", "")
     }

@@ -41,11 +41,11 @@ use application::ApplicationPart;
 use facts::Facts;
 use planner::Planner;
 
+pub use crate::error::Obstacle;
 pub use decision::Change;
 pub use desired::Desired;
 pub(crate) use going_back::{revision_after_revert, values_with_application_of};
 pub(crate) use kept_sizes::keep_sizes;
-pub use obstacle::Obstacle;
 pub use options::ApplyOptions;
 pub use resume::Unfinished;
 
@@ -86,6 +86,7 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
     plan.chart = chart;
 
     warnings.extend(warnings::about_release(&request, kind, first_backup != Ok(None)));
+    warnings.extend(warnings::about_rollback(&request, &plan, &application.record));
     let target = Target::new(&desired.release, &facts.namespace);
     let dropped_chart = chart::check_dropped(&facts.history, desired, options, &target);
     warnings.extend(dropped_chart.clone().ok().flatten());

@@ -68,6 +68,11 @@ pub(crate) fn has_readiness(object: &Manifest) -> bool {
     can_be_awaited(object) || object.is_custom_resource()
 }
 
+/// Whether a live Deployment is paused, as by `kubectl rollout pause`, although its manifest isn't.
+pub(crate) fn is_paused_by_others(live: &Manifest, manifest: &Value) -> bool {
+    live.is_kind("Deployment") && live.spec()["paused"] == true && manifest["spec"]["paused"] != true
+}
+
 impl SeenWorkload {
     pub(crate) fn status(&self) -> WorkloadStatus {
         let (Manifest { kind, name, .. }, (ready, wanted)) = (&self.object, self.counts());
@@ -163,7 +168,7 @@ impl SeenWorkload {
 
     fn is_paused_by_others(&self) -> bool {
         let applied = self.object.annotation(LAST_APPLIED).and_then(|text| text.parse::<Value>().ok());
-        self.object.spec()["paused"] == true && applied.is_some_and(|applied| applied["spec"]["paused"] != true)
+        applied.is_some_and(|applied| is_paused_by_others(&self.object, &applied))
     }
 
     /// Whether a pod has the images of the template, and pulls them in the same way.

@@ -6,6 +6,8 @@ mod copied;
 mod format;
 mod kind;
 mod released;
+pub(crate) mod versions;
+pub(crate) mod way_back;
 
 use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
@@ -26,9 +28,10 @@ use crate::error::{Error, Result};
 use application::{ApplicationRecord, applied_application};
 pub(crate) use chart::StoredChart;
 pub(crate) use copied::original;
-pub(crate) use format::{DeletionProgress, FirstBackup, Journal, Task, secret_name};
+pub(crate) use format::{DeletionProgress, FirstBackup, Journal, LeftOut, Task, secret_name};
 pub(crate) use kind::{Repair, Revert, RunKind, RunPhase};
 pub(crate) use rqchart::internal::ownership::REVISION_OF as LABEL;
+use way_back::WayBack;
 
 pub(crate) const PRE_DELETE: &str = "pre-delete";
 /// How many revisions are kept.
@@ -79,6 +82,9 @@ pub struct Revision {
     /// The namespace that it was made in, if its Secret was copied from there: see [`copied`].
     #[serde(skip)]
     pub(crate) copied_from: Option<String>,
+    /// See [`Journal::reminders`]. Only the revision that a run returns has them.
+    #[serde(skip)]
+    pub(crate) reminders: Vec<String>,
 }
 
 /// A Job or a pod of a run or of a deletion that has no result yet.
@@ -146,6 +152,12 @@ impl Revision {
     /// Returns its [`values`](Self::values) without those that only the `values.yaml` of its chart has set.
     pub fn given_values(&self) -> Value {
         self.chart.as_ref().map_or_else(|| self.values.clone(), |chart| chart.without_defaults(&self.values, |_| true))
+    }
+
+    /// Returns why the application may not serve after a rollback, each with a command.
+    #[doc(hidden)] // for the CLI
+    pub fn reminders(&self) -> &[String] {
+        &self.reminders
     }
 
     /// Returns the target of a rollback that hasn't succeeded.
@@ -337,7 +349,17 @@ impl Cluster {
 
 /// Returns the revisions to delete. Those that the next command may need stay, however many runs have failed since.
 fn surplus(history: &[Revision]) -> Vec<u32> {
-    let needed = [last_success(history), applied_application(history), last_working_database(history)];
+    if history.len() <= KEPT {
+        return Vec::new();
+    }
+    let way_back = WayBack::read(history);
+    let needed = [
+        last_success(history),
+        applied_application(history),
+        last_working_database(history),
+        way_back.target(),
+        way_back.newest_attempt(),
+    ];
     let needed = needed.map(|found| found.map(|it| it.number));
     let is_needed = |number| needed.contains(&Some(number)) || rollback_target(history) == Some(number);
     let numbers = history.iter().map(|revision| revision.number).filter(|number| !is_needed(*number));
@@ -347,6 +369,7 @@ fn surplus(history: &[Revision]) -> Vec<u32> {
 #[cfg(test)]
 pub(crate) fn examples(statuses: &[RevisionStatus]) -> Vec<Revision> {
     let revision = |(number, status): (u32, &RevisionStatus)| Revision {
+        reminders: Vec::new(),
         number,
         time: Timestamp::UNIX_EPOCH,
         status: *status,

@@ -1,5 +1,7 @@
 //! [`Rendering`], which has [`Diagnostic`]s where [`Rendered`] has findings, and the functions that return it.
 
+#![expect(deprecated)]
+
 use rqchart_core::diagnostic::{Diagnostic, Finding, Findings};
 use rqchart_core::release::{ChartInfo, Release};
 use rqchart_core::topology::Topology;
@@ -9,6 +11,7 @@ use crate::values::Merged;
 use crate::{Document, Error, Input, Manifests, Operation, Rendered, Renderer, input};
 
 /// Superseded by [`Rendered`], whose findings also have their rules and corrections.
+#[deprecated(note = "use `Rendered`")]
 #[derive(Debug, Clone)]
 pub struct Rendering {
     /// Superseded by [`Rendered::topology`].
@@ -47,11 +50,13 @@ impl Rendering {
 #[expect(clippy::missing_errors_doc, reason = "`run` has them")]
 impl Renderer {
     /// Superseded by [`Renderer::run`] with [`Operation::Render`], whose findings also have their rules and corrections.
+    #[deprecated(note = "use `Renderer::run` with `Operation::Render`")]
     pub fn render(&self, values: &Value, release: &Release) -> Result<Rendering, Error> {
         self.run(Operation::Render, values, release).map(Rendering::narrow)
     }
 
     /// Superseded by [`Renderer::run`] with [`Operation::Lint`], whose findings also have their rules and corrections.
+    #[deprecated(note = "use `Renderer::run` with `Operation::Lint`")]
     pub fn lint(&self, values: &Value, release: &Release) -> Result<Rendering, Error> {
         self.run(Operation::Lint, values, release).map(Rendering::narrow)
     }
@@ -60,11 +65,13 @@ impl Renderer {
 #[expect(clippy::missing_errors_doc, reason = "`run` has them")]
 impl Input<'_> {
     /// Superseded by [`Input::run`] with [`Operation::Render`], whose findings also have their rules and corrections.
+    #[deprecated(note = "use `Input::run` with `Operation::Render`")]
     pub fn render(&self) -> Result<Rendering, Error> {
         self.run(Operation::Render).map(Rendering::narrow)
     }
 
     /// Superseded by [`Input::run`] with [`Operation::Lint`], whose findings also have their rules and corrections.
+    #[deprecated(note = "use `Input::run` with `Operation::Lint`")]
     pub fn lint(&self) -> Result<Rendering, Error> {
         self.run(Operation::Lint).map(Rendering::narrow)
     }
@@ -75,6 +82,7 @@ impl Input<'_> {
 /// # Errors
 ///
 /// Those of `operation`.
+#[deprecated(note = "use `Input::run`")]
 pub fn render(
     merged: &Merged<'_>,
     release: Result<Release, Vec<Diagnostic>>,

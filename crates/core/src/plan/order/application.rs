@@ -43,6 +43,8 @@ pub struct ApplicationSteps {
     pub failed_jobs: Vec<ObjectRef>,
     /// The workloads that must become ready.
     pub awaited: Vec<ObjectRef>,
+    /// The removed workloads that serve until then.
+    pub renamed: Vec<ObjectRef>,
     /// The hooks that run after that.
     pub after: Vec<PlannedHooks>,
 }
@@ -56,7 +58,7 @@ impl ApplicationSteps {
         if self.held.as_ref().is_some_and(|held| !held.steps.is_empty()) || !self.awaited.is_empty() {
             // The application may use a Secret of the database, too.
             let shared = plan.objects.iter().filter(|it| it.role != Some(ObjectRole::DatabasePart));
-            deletions = late_deletions::take(&mut plan.steps, shared);
+            deletions = late_deletions::take(&mut plan.steps, shared, &[]);
         }
         let mut changes = Vec::new();
         let mut sets = Vec::new();
@@ -68,7 +70,7 @@ impl ApplicationSteps {
             changes.extend(merge(held, plan));
         }
         if !(self.awaited.is_empty() && sets.is_empty()) {
-            deletions.extend(late_deletions::take(&mut changes, &plan.objects));
+            deletions.extend(late_deletions::take(&mut changes, &plan.objects, &self.renamed));
         }
         let mut deletion = late_deletions::as_step(deletions);
 

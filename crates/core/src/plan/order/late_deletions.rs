@@ -7,20 +7,25 @@ const USED_BY_PODS: [&str; 7] =
     ["ConfigMap", "Secret", "ServiceAccount", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"];
 
 impl Plan {
-    /// Adds a last step that restarts pods or waits for that. The objects that pods may use are deleted after it.
+    /// Adds a last step that restarts pods or waits for that. The objects that pods may use are deleted after it, and so are
+    /// the `renamed` workloads.
     #[doc(hidden)] // for rqchart-live
-    pub fn add_rollout(&mut self, step: Step) {
-        let deletions = take(&mut self.steps, &self.objects);
+    pub fn add_rollout(&mut self, step: Step, renamed: &[ObjectRef]) {
+        let deletions = take(&mut self.steps, &self.objects, renamed);
         self.steps.push(step);
         self.steps.extend(as_step(deletions));
     }
 }
 
-/// Takes the deletions of removed objects that pods may use out of some steps.
-pub(super) fn take<'a>(steps: &mut Vec<Step>, changes: impl IntoIterator<Item = &'a ObjectChange>) -> Vec<Action> {
+/// Takes the deletions of removed objects that pods may use, and those of the `renamed` workloads, out of some steps.
+pub(super) fn take<'a>(
+    steps: &mut Vec<Step>,
+    changes: impl IntoIterator<Item = &'a ObjectChange>,
+    renamed: &[ObjectRef],
+) -> Vec<Action> {
     let removed =
         changes.into_iter().filter(|it| it.change == Fate::Removed && USED_BY_PODS.contains(&it.known_kind()));
-    let late: Vec<ObjectRef> = removed.map(ObjectChange::object).collect();
+    let late: Vec<ObjectRef> = removed.map(ObjectChange::object).chain(renamed.iter().cloned()).collect();
     let mut taken = Vec::new();
     steps.retain_mut(|step| {
         let count = taken.len();
@@ -42,7 +47,13 @@ pub(super) fn as_step(deletions: Vec<Action>) -> Option<Step> {
     if deletions.is_empty() {
         return None;
     }
-    let mut step = Step::new("Delete the objects that only the old pods needed".to_owned(), deletions);
+    let has_workload = |action: &Action| matches!(action, Action::Delete { objects } if objects.iter().any(|it| !USED_BY_PODS.contains(&it.known_kind())));
+    let text = if deletions.iter().any(has_workload) {
+        "Delete the old workloads, and the objects that only their pods needed"
+    } else {
+        "Delete the objects that only the old pods needed"
+    };
+    let mut step = Step::new(text.to_owned(), deletions);
     step.use_context(KubeContext::CURRENT);
     Some(step)
 }

@@ -25,8 +25,9 @@ use crate::connect::guard::Owned;
 use crate::connect::kubernetes::{Objects, is_readers, ordinal};
 use crate::error::{Error, Result};
 use crate::judge::quorum::check_pods;
+use crate::observe::revision::LeftOut;
 
-pub(super) use manifests::{defines, preparing_patch};
+pub(super) use manifests::{defines, missing_kind, preparing_patch};
 
 const UNKNOWN_ACTION: &str = "this version of rqchart can't run the step";
 
@@ -90,6 +91,13 @@ impl Run<'_> {
         let api = self.cluster.api.in_namespace(object.namespace.as_deref().or(Some(self.cluster.namespace())));
         let objects = self.cluster.options.retry(|| api.kind(&version, &object.kind)).await?;
         objects.ok_or_else(|| Error::refused(format!("the cluster has no kind {}", object.kind)))
+    }
+
+    /// Lets the run go back without an object. Its end names the object, with the reason.
+    fn leave_out(&mut self, object: &Manifest, reason: String) {
+        self.cluster.options.step(&format!("  Leaving {} out", object.reference()));
+        self.journal.left_out.retain(|it| !object.is_named_by(&it.object));
+        self.journal.left_out.push(LeftOut { object: object.reference(), reason });
     }
 
     async fn set(&self, name: &str) -> Result<Option<Manifest>> {

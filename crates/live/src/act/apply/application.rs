@@ -10,10 +10,11 @@ use crate::act::hooks::Patience;
 use crate::connect::activity::only_waiting;
 use crate::error::{Error, Result};
 use crate::judge::change::application::failure::Attempt;
+use crate::judge::change::application::readiness::lasting_workloads;
 use crate::judge::change::application::waiting_warning;
 use crate::judge::change::during_repair::next_repair;
 use crate::observe::revision::application::HookState;
-use crate::observe::revision::{Revision, RevisionStatus, RunPhase};
+use crate::observe::revision::{LeftOut, Revision, RevisionStatus, RunPhase};
 
 impl Run<'_> {
     /// Runs the remaining steps, and ends the run.
@@ -24,7 +25,24 @@ impl Run<'_> {
         if self.journal.kind.leaves_database() {
             self.revision.stranded_pods.extend(Box::pin(self.cluster.database_trouble(&self.objects())).await);
         }
-        self.end(RevisionStatus::Succeeded).await.map(|()| self.revision)
+        if let Some(error) = self.left_out() {
+            let again = self.attempt().repetition(&self.cluster.commands(self.release));
+            let result = format!("All other objects are rolled back. When that is resolved, {again}");
+            return Err(self.end_after(self.with_reminders(error), RevisionStatus::Failed, &result).await);
+        }
+        self.end(RevisionStatus::Succeeded).await?;
+        Ok(Revision { reminders: self.journal.reminders, ..self.revision })
+    }
+
+    /// Names the objects that going back has skipped.
+    pub(super) fn left_out(&self) -> Option<Error> {
+        let line = |LeftOut { object, reason }: &LeftOut| format!("{object} hasn't gone back, because {reason}");
+        let lines: Vec<_> = self.journal.left_out.iter().map(line).collect();
+        (!lines.is_empty()).then(|| Error::failed(lines.join("\n")))
+    }
+
+    pub(super) fn with_reminders(&self, error: Error) -> Error {
+        self.journal.reminders.iter().fold(error, |error, reminder| error.and(reminder))
     }
 
     /// Ends the run without the remaining steps, because another state is desired.
@@ -167,13 +185,19 @@ impl Run<'_> {
         let objects = self.objects();
         let own = if self.journal.kind.is_revert() { Vec::new() } else { self.attempt().own_workloads() };
         let is_among = |object: &Manifest, all: &[ObjectRef]| all.iter().any(|it| object.is_named_by(it));
-        let awaited = objects.iter().filter(|object| is_among(object, workloads)).cloned();
+        let awaited = objects.iter().filter(|it| is_among(it, workloads) && !self.journal.has_left_out(it)).cloned();
         let (own, others): (Vec<_>, Vec<_>) = awaited.partition(|object| is_among(object, &own));
         for group in [own, others].into_iter().filter(|group| !group.is_empty()) {
             if let Err(failure) = only_waiting(self.cluster.wait_for_workloads(&group, &objects)).await {
+                if !failure.error.is_transport_error() {
+                    self.revision.application.note_readiness(false);
+                }
                 self.unready = failure.workloads;
                 return Err(failure.error);
             }
+        }
+        if lasting_workloads(&objects).into_iter().all(|workload| is_among(workload, workloads)) {
+            self.revision.application.note_readiness(true);
         }
         Ok(())
     }

@@ -30,7 +30,12 @@ impl Cluster {
 impl Run<'_> {
     async fn end_interrupted_wait(mut self) -> Option<String> {
         let Some(fallback) = self.attempt().revert_after(&[]) else {
-            let way_back = self.attempt().way_back(&self.cluster.commands(self.release))?;
+            let commands = self.cluster.commands(self.release);
+            let Some(way_back) = self.attempt().way_back(&commands) else {
+                self.journal.rollback_to?;
+                let again = self.attempt().repetition(&commands);
+                return Some(format!("The old application is applied. To go on waiting for it, {again}"));
+            };
             return Some(format!("The new application stays, and the same command goes on waiting for it. {way_back}"));
         };
         let error = Error::failed("it was interrupted while it waited for the application");

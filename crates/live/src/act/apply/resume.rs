@@ -2,7 +2,7 @@
 
 use super::run::Run;
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, Result};
+use crate::error::{Error, ReleaseState, Result};
 use crate::judge::change::backups::{may_have_writes, opening_warning};
 use crate::judge::change::{ApplyOptions, Desired, Unfinished, resume};
 use crate::observe::revision::{Journal, Revision, RevisionStatus, secret_name};
@@ -91,7 +91,7 @@ impl Cluster {
             });
             self.with_clients((release, options), loads_backup, run).await
         };
-        self.lock(release).hold(work).await
+        self.lock(release).hold(work).await.map_err(|error| error.with_state(ReleaseState::Unfinished))
     }
 }
 

@@ -81,8 +81,10 @@ impl Run<'_> {
         self.journal.kept.retain(|kept| !exists(ObjectView(kept).name()));
         self.journal.kept.extend(kept);
         let storage = self.cluster.read_storage(self.release, &found, objects, &mut Vec::new()).await?;
-        let RevertPlan { steps, temporary } =
-            revert::plan(RevertFacts { found, storage, version }, kind, objects, &self.journal)?;
+        let facts = RevertFacts { found, storage, version, commands: self.cluster.commands(self.release) };
+        let RevertPlan { steps, temporary, replicas, reminders } = revert::plan(facts, kind, objects, &self.journal)?;
+        self.journal.replicas.extend(replicas);
+        self.journal.reminders = reminders;
         self.journal.begin_revert(kind, objects.clone(), steps);
         self.journal.temporary.extend(temporary.into_iter().map(|manifest| manifest.object));
         if self.revision.application.interrupted.is_some() {
@@ -111,9 +113,13 @@ impl Run<'_> {
         if keeps_database && let Some(advice) = self.password_advice() {
             result = format!("{result}\n{advice}");
         }
+        if let Some(left_out) = self.left_out() {
+            result = format!("{result}\n{left_out}");
+        }
         let successor = revision_after_revert(&self.revision, &self.journal.previous(), &self.earlier, keeps_database);
         let status = if is_whole { RevisionStatus::Reverted } else { RevisionStatus::Failed };
         let error = self.end_after(error, status, &result).await;
+        let error = self.with_reminders(error);
         let Some(successor) = successor.filter(|_| self.revision.status == status) else { return error };
         match self.cluster.save_revision(self.release, &successor).await {
             Ok(()) => error.and(&format!("The volumes keep their sizes, and revision {} has these", successor.number)),

@@ -2,11 +2,13 @@
 
 use rqchart::Manifest;
 use rqchart::internal::parts::Parts;
+use rqchart::internal::views::ObjectExt as _;
 
 use crate::connect::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::judge::change::Desired;
 use crate::judge::change::resume::database_differs;
+use crate::observe::revision::way_back::WayBack;
 use crate::observe::revision::{
     Revision, applied_by, applied_revisions, last_success, last_working_database, rollback_target,
 };
@@ -32,20 +34,28 @@ impl Cluster {
     pub async fn earlier_state(&self, release: &str, number: Option<u32>) -> Result<Desired> {
         let history = self.own_history(release).await?;
         let desired = self.stored_state(release, &history, number)?;
-        if !desired.undoes_application(&history) {
+        let undoes_application = desired.undoes_application(&history);
+        if !undoes_application && !desired.undoes_failed_database(&history) {
             return Ok(desired);
         }
         let found = self.inventory(release, &applied_by(&history), &desired.objects).await?;
+        // Like a revert, it replaces no disk of a database that doesn't start.
+        if !undoes_application && found.pods.iter().all(|pod| pod.has_condition("Ready")) {
+            return Ok(desired);
+        }
         Ok(desired.with_sizes_of(&with_unfinished(found.objects, &history)))
     }
 
     /// Like [`earlier_state`](Self::earlier_state), but only for the application. A change to this state leaves the whole database as it
     /// is, also if that is broken.
     ///
+    /// Without a number, it is the last version that has worked before the newest attempt to change the application.
+    ///
     /// # Errors
     /// As for that function.
     pub async fn earlier_application(&self, release: &str, number: Option<u32>) -> Result<Desired> {
         let history = self.own_history(release).await?;
+        let number = number.or_else(|| WayBack::read(&history).target().map(|target| target.number));
         let desired = self.stored_state(release, &history, number)?;
         let found = self.inventory(release, &applied_by(&history), &desired.objects).await?;
         let mut live = found.objects.clone();

@@ -15,7 +15,7 @@ use crate::connect::cluster::Cluster;
 use crate::connect::guard::Guard;
 use crate::connect::kubernetes::{manifest, runs_rqlite};
 use crate::connect::release::Release;
-use crate::error::{Error, Result};
+use crate::error::{Error, ReleaseState, Result};
 use crate::judge::change::ApplyOptions;
 use crate::observe::gather::LiveObservation;
 use crate::observe::observation::Observation;
@@ -66,7 +66,7 @@ impl<'a> Run<'a> {
     pub(super) async fn start(mut self) -> Result<Revision> {
         let patience = if self.journal.kind.is_repair() { Patience::None } else { Patience::UntilEnded };
         let ended = self.cluster.end_hooks(self.release, &mut self.earlier, patience).await;
-        ended.map_err(|error| error.and("Nothing was changed"))?;
+        ended.map_err(|error| error.and("Nothing was changed").with_state(ReleaseState::Unchanged))?;
         self.finish_database().await?;
         Box::pin(self.finish_application()).await
     }
@@ -95,7 +95,7 @@ impl<'a> Run<'a> {
             Ok(()) if self.journal.kind.leaves_database() => Ok(()),
             Ok(()) => Box::pin(self.conclude()).await,
             Err(error) if self.is_stored => Err(Box::pin(self.revert_database(error)).await),
-            Err(error) => Err(error.and("Nothing was changed")),
+            Err(error) => Err(error.and("Nothing was changed").with_state(ReleaseState::Unchanged)),
         };
         match result {
             Err(error) if holds_up_application => Err(Box::pin(self.with_way_without_database(error)).await),
@@ -281,7 +281,9 @@ impl<'a> Run<'a> {
 
     /// Returns the error to report after a transport error. That is no fault of the change, so the next run goes on with it.
     pub(super) fn leave_unfinished(&self, error: Error) -> Error {
-        let error = error.and(&format!("Revision {} is unfinished: run the command again", self.revision.number));
+        let again = self.attempt().repetition(&self.cluster.commands(self.release));
+        let error = error.and(&format!("Revision {} is unfinished: {again}", self.revision.number));
+        let error = error.with_state(ReleaseState::Unfinished);
         match self.journal.unloaded_backup() {
             Some(file) => error.and(&format!("Keep {}: it may be the only copy of the data", file.display())),
             None => self.with_awaited_backup(error),
@@ -303,7 +305,8 @@ impl<'a> Run<'a> {
             error = self.with_backups(error);
         }
         match self.end(status).await {
-            Ok(()) => error,
+            Ok(()) if status == RevisionStatus::Reverted => error.with_state(ReleaseState::Reverted),
+            Ok(()) => error.with_state(ReleaseState::HalfChanged),
             Err(other) => error.and(&format!("The revision still counts as unfinished: {other}")),
         }
     }

@@ -3,6 +3,8 @@
 mod events;
 pub(crate) mod failure;
 pub(crate) mod others;
+pub(crate) mod readiness;
+pub(super) mod reminders;
 
 use std::path::PathBuf;
 
@@ -40,11 +42,15 @@ pub(super) struct ApplicationPart<'a> {
 pub(crate) struct ApplicationRun {
     /// How many of the plan's last steps it has.
     pub(super) steps: usize,
-    pub(super) record: ApplicationRecord,
+    pub(crate) record: ApplicationRecord,
     /// The workloads to wait for if the plan has no steps. That alone needs no confirmation and no revision.
     pub(crate) awaited: Vec<ObjectRef>,
     /// The temporary Deployments that its steps start.
     pub(super) temporary: Vec<Manifest>,
+    /// See [`Journal::replicas`](crate::observe::revision::Journal::replicas).
+    pub(super) replicas: Vec<(ObjectRef, u32)>,
+    /// See [`Journal::reminders`](crate::observe::revision::Journal::reminders).
+    pub(crate) reminders: Vec<String>,
 }
 
 impl<'a> ApplicationPart<'a> {
@@ -90,6 +96,7 @@ impl<'a> ApplicationPart<'a> {
         if let Some(held) = &mut steps.held {
             self.request.planner.leave_database(held);
             temporary = sides.replace_without_gap(held);
+            steps.renamed = sides.renamed_workloads(held, &steps.awaited);
         }
         let has_changes = steps.held.iter().chain([&*plan]).any(|plan| !plan.steps.is_empty());
         let only_waits = !has_changes && steps.events().next().is_none();
@@ -99,7 +106,12 @@ impl<'a> ApplicationPart<'a> {
             let old = applied_application(&facts.history).map(|revision| revision.objects_and_hooks().1);
             plan.objects.extend(sides.hook_changes(&old.unwrap_or_default()));
         }
-        ApplicationRun { steps, record: self.record(plan, next), awaited, temporary }
+        let replicas = autoscaled_counts(plan, &facts.found, &facts.planned);
+        let mut reminders = Vec::new();
+        if desired.intent.is_rollback() {
+            reminders = reminders::find(plan, &facts.found, &facts.planned, &facts.commands);
+        }
+        ApplicationRun { steps, record: self.record(plan, next), awaited, temporary, replicas, reminders }
     }
 
     fn steps(&self) -> ApplicationSteps {
@@ -136,6 +148,8 @@ impl<'a> ApplicationPart<'a> {
             forces_hooks: desired.intent.forces_hooks(),
             leaves_database: self.request.planner.leaves_database(),
             continues: facts.history.last().filter(is_continued).map(|last| last.number),
+            versions: readiness::versions(self.request, &self.applied, &self.checksum),
+            kept_sizes: desired.kept_sizes_of_application(),
             earlier_backup: facts.history.last().and_then(backup_before_failure),
             ..ApplicationRecord::begin(self.applied, next, hooks)
         }
@@ -176,6 +190,17 @@ impl<'a> ApplicationPart<'a> {
         };
         hooks.into_iter().map(warning).collect()
     }
+}
+
+/// Returns the number of pods of each replaced workload whose manifest leaves that to an autoscaler.
+pub(super) fn autoscaled_counts(plan: &Plan, found: &Inventory, new: &[Manifest]) -> Vec<(ObjectRef, u32)> {
+    let count = |workload: &Manifest| {
+        let is_replaced = change_of(&plan.objects, workload) == Some(Fate::Replaced);
+        let is_scalable = matches!(workload.known_kind(), "Deployment" | "StatefulSet");
+        let live = found.find(workload).filter(|_| is_replaced && is_scalable)?;
+        workload.as_set().explicit_replicas().is_none().then(|| (workload.reference(), live.as_set().replicas()))
+    };
+    Parts::read(new).application.into_iter().filter_map(count).collect()
 }
 
 /// Returns the backup from before the hooks of a revision and of the failures before it, unless it has succeeded.

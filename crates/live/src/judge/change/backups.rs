@@ -12,11 +12,11 @@ use rqchart_core::plan::{Action, Condition, Plan};
 use super::differences::final_step;
 use super::facts::{Data, Facts};
 use super::ids::{BACKUP_NOT_LOADED, UPLOAD_LOST};
-use super::obstacle::Obstacle;
 use super::options::ApplyOptions;
 use crate::connect::commands::Commands;
 use crate::connect::gate::Reason;
 use crate::connect::kubernetes::of_kind;
+use crate::error::Obstacle;
 use crate::observe::inventory::Inventory;
 use crate::observe::revision::{FirstBackup, Revision, RevisionStatus};
 

@@ -5,9 +5,9 @@ use rqchart_core::plan::ChartChange;
 
 use super::desired::Desired;
 use super::ids::DROPPED_CHART;
-use super::obstacle::Obstacle;
 use super::options::ApplyOptions;
 use crate::connect::kubernetes::reference;
+use crate::error::Obstacle;
 use crate::observe::revision::{Revision, StoredChart, applied_revisions};
 
 /// Returns both charts, if they differ. A revision without a chart may be from an rqchart that stored none.
@@ -99,7 +99,7 @@ mod tests {
     #[test]
     fn only_a_change_that_leaves_a_chart_behind_gets_a_warning() {
         let desired = |chart: Option<&str>, values: &str| {
-            let desired = Desired::new("rqlite", &render(values, &Target::default()).unwrap(), json!({}));
+            let desired = Desired::from_manifests("rqlite", &render(values, &Target::default()).unwrap(), json!({}));
             chart.iter().fold(desired, |desired, name| desired.with_chart(&example(name, ""), &json!({})))
         };
         let warning = |old: Option<&str>, has_own_object: bool, new: &Desired| {

@@ -4,7 +4,7 @@ use rqchart_core::plan::{Fate, ObjectRef, Plan};
 
 use super::differences::BROKEN;
 use super::facts::Start;
-use super::{Request, during_outage, put_back};
+use super::{Request, during_outage, put_back, revert};
 use crate::observe::revision::{Repair, RunKind};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -19,6 +19,8 @@ pub(super) enum Course {
     DuringOutage { is_broken: bool },
     /// The pods wait on volumes from another release, and only restart.
     MovedVolumes,
+    /// A rollback of a change that keeps pods from starting. It has the steps of a revert.
+    Undo,
     /// The steps replace broken pods.
     ReplacePods,
 }
@@ -39,6 +41,8 @@ pub(super) fn classify(request: &Request<'_>, plan: &Plan, held: &[ObjectRef]) -
         Course::DuringOutage { is_broken }
     } else if facts.start == Some(Start::MovedVolumes) && during_outage::only_restarts(plan, &facts.found) {
         Course::MovedVolumes
+    } else if is_broken && request.desired.undoes_failed_database(&facts.history) && revert::can_undo(plan) {
+        Course::Undo
     } else if is_broken {
         Course::ReplacePods
     } else {
@@ -54,7 +58,7 @@ impl Course {
             Self::Change => RunKind::Change,
             Self::PutBack { .. } | Self::DuringOutage { .. } => RunKind::Repair(Repair::DuringOutage),
             Self::MovedVolumes => RunKind::Repair(Repair::MovedVolumes),
-            Self::ReplacePods => RunKind::Repair(Repair::Pods),
+            Self::Undo | Self::ReplacePods => RunKind::Repair(Repair::Pods),
         }
     }
 
@@ -64,7 +68,7 @@ impl Course {
             Self::LeaveDatabase | Self::Change => false,
             Self::PutBack { mends_database } => mends_database,
             Self::DuringOutage { is_broken } => is_broken,
-            Self::MovedVolumes | Self::ReplacePods => true,
+            Self::MovedVolumes | Self::Undo | Self::ReplacePods => true,
         }
     }
 }

@@ -3,7 +3,7 @@
 use rqchart_core::plan::{ObjectRef, Plan};
 
 use super::course::Course;
-use super::{Obstacle, Request, backups, during_outage, outdated_pods, put_back};
+use super::{Obstacle, Request, backups, during_outage, outdated_pods, put_back, revert};
 use crate::observe::revision::{FirstBackup, Revision};
 
 /// Edits the steps of a plan that lacks the `held` objects. Returns the backup that its last step loads.
@@ -27,10 +27,13 @@ pub(super) fn add_steps(
         }
         Course::DuringOutage { .. } => during_outage::shorten(plan, false),
         Course::MovedVolumes => during_outage::shorten(plan, true),
+        Course::Undo => revert::drop_precautions(plan),
         Course::ReplacePods => {}
     }
     let first_backup = first_backup(request)?;
-    first_backup.iter().for_each(|backup| backups::add_load(plan, backup));
+    if let Some(backup) = &first_backup {
+        backups::add_load(plan, backup);
+    }
     Ok(first_backup)
 }
 

@@ -10,14 +10,13 @@ use serde_json::Value;
 use super::application::{ApplicationRun, with_application_of};
 use super::application_only::is_settled;
 use super::desired::Desired;
-use super::differences::change_of;
+use super::differences::{change_of, changed_parts};
 use super::facts::Facts;
 use super::ids::{BACKUP_NOT_LOADED, UPLOAD_LOST};
-use super::obstacle::Obstacle;
 use super::options::ApplyOptions;
 use crate::connect::activity::Holder;
 use crate::connect::kubernetes::{of_kind, ordinal};
-use crate::error::{Error, Result};
+use crate::error::{Error, Obstacle, Result};
 use crate::observe::inventory::Inventory;
 use crate::observe::owner::Owner;
 use crate::observe::revision::{
@@ -108,6 +107,19 @@ impl Change {
         is_settled(&self.found, &self.history) && self.plan.objects.iter().any(ObjectChange::is_application)
     }
 
+    /// Says where a rollback leads, and which parts change.
+    pub(crate) fn describe_rollback(&self) -> Option<String> {
+        let target = self.history.iter().find(|it| Some(it.number) == self.desired.intent.rollback_to())?;
+        let chart = target.chart.as_ref().map(|chart| format!(" ({}-{})", chart.name, chart.version));
+        let parts = match changed_parts(&self.plan, &self.application.record) {
+            [true, true] => "the database and the application change",
+            [true, false] => "only the database changes",
+            [false, true] => "only the application changes",
+            [false, false] => "it is applied already, so no object changes",
+        };
+        Some(format!("Going back to revision {}{}: {parts}", target.number, chart.unwrap_or_default()))
+    }
+
     /// Returns the backup that the release has waited for before this change.
     pub(crate) fn awaited_backup(&self) -> Option<&str> {
         self.history.last()?.awaited_backup()
@@ -136,7 +148,10 @@ impl Change {
             return Err(Error::refused(format!("{owner} manages this release, so nothing was changed")));
         }
         let lines: Vec<_> = self.obstacles.iter().map(ToString::to_string).collect();
-        if lines.is_empty() { Ok(()) } else { Err(Error::refused(lines.join("\n")).and("Nothing was changed")) }
+        if lines.is_empty() {
+            return Ok(());
+        }
+        Err(Error::refused(lines.join("\n")).with_obstacles(self.obstacles.clone()).and("Nothing was changed"))
     }
 
     /// Takes the decision that was made again under the lock. Fails unless it has the same steps.
@@ -241,11 +256,15 @@ impl Change {
                 keeps_data: keeps_data(&self.plan),
                 kept: self.kept.clone(),
                 rollback_to: self.desired.intent.rollback_to(),
+                rolls_back_application: self.desired.intent.is_only_for_application(),
+                replicas: self.application.replicas.clone(),
+                reminders: self.application.reminders.clone(),
                 temporary: self.application.temporary.iter().map(|manifest| manifest.object.clone()).collect(),
                 first_backup: self.first_backup.clone(),
                 ..Journal::default()
             }),
             copied_from: None,
+            reminders: Vec::new(),
         }
     }
 }

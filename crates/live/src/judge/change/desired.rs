@@ -9,9 +9,8 @@ use rqchart_core::plan::Source;
 use serde_json::Value;
 
 use super::intent::{Intent, Part, Rollback};
-use super::kept_sizes::KeptSize;
 use crate::error::{Error, Result};
-use crate::observe::revision::application;
+use crate::observe::revision::application::{self, KeptSize};
 use crate::observe::revision::{Revision, StoredChart};
 
 /// The desired state of a release. `Debug` doesn't show its values.
@@ -71,7 +70,7 @@ impl Desired {
         let notes = rendered.notes.take();
         let manifests =
             rendered.into_manifests().map_err(|findings| Error::refused(findings.to_string()).with_source(findings))?;
-        let desired = Self { notes, ..Self::new(release, &manifests, renderer.merge(layers).into_values()) };
+        let desired = Self { notes, ..Self::from_manifests(release, &manifests, renderer.merge(layers).into_values()) };
         Ok(desired.with_chart(renderer.chart(), merge(layers).values()))
     }
 
@@ -79,7 +78,12 @@ impl Desired {
     ///
     /// Prefer [`render`](Self::render). This function can't tell the user's values from the chart's, and stores a chart only up to
     /// 256 KiB. [`with_chart`](Self::with_chart) corrects both.
-    pub fn new(release: &str, manifests: &Manifests, mut values: Value) -> Self {
+    #[deprecated(note = "use `Desired::render`")]
+    pub fn new(release: &str, manifests: &Manifests, values: Value) -> Self {
+        Self::from_manifests(release, manifests, values)
+    }
+
+    pub(crate) fn from_manifests(release: &str, manifests: &Manifests, mut values: Value) -> Self {
         // The revision has the chart itself, and must work without its source.
         remove_chart_key(&mut values);
         // A large chart may not fit into the Secret of a program that has worked without storing it.
@@ -114,7 +118,8 @@ impl Desired {
             Self::from_objects(release, [revision.objects(), revision.hooks()].concat(), revision.values.clone());
         let has_hooks = !revision.hooks.is_empty();
         let rollback = Rollback { to: revision.number, part: Part::Release, has_hooks, keeps_sizes: false };
-        Self { intent: Intent::Rollback(rollback), chart: revision.chart.clone(), ..desired }
+        let kept_sizes = revision.application.kept_sizes.clone();
+        Self { intent: Intent::Rollback(rollback), chart: revision.chart.clone(), kept_sizes, ..desired }
     }
 
     /// Whether a revision has these values and manifests.

@@ -3,7 +3,9 @@
 use rqchart::Manifest;
 use rqchart::internal::parts::ObjectRole;
 use rqchart_core::internal::{ChangedField, PodField};
-use rqchart_core::plan::{ConsequenceKind, Fate, ObjectChange, Step};
+use rqchart_core::plan::{ConsequenceKind, Fate, ObjectChange, Plan, Step};
+
+use crate::observe::revision::application::ApplicationRecord;
 
 /// Consequences that mean that the cluster is broken before the change.
 pub(super) const BROKEN: [ConsequenceKind; 4] = [
@@ -16,6 +18,15 @@ pub(super) const BROKEN: [ConsequenceKind; 4] = [
 /// Returns what happens to an object, unless it stays as it is.
 pub(crate) fn change_of(changes: &[ObjectChange], object: &Manifest) -> Option<Fate> {
     changes.iter().find(|it| object.is_changed_by(it)).map(|it| it.change)
+}
+
+/// Returns whether a run changes the database, and whether it changes the application.
+pub(super) fn changed_parts(plan: &Plan, record: &ApplicationRecord) -> [bool; 2] {
+    // A volume that is no longer rendered stays.
+    let is_left_volume = |it: &&ObjectChange| it.change == Fate::Removed && it.kind.starts_with("PersistentVolume");
+    let changes = || plan.objects.iter().filter(|it| !is_left_volume(it));
+    let is_database = |it: &ObjectChange| it.role.is_some_and(ObjectRole::is_database);
+    [changes().any(is_database), record.is_upgrade() || changes().any(ObjectChange::is_application)]
 }
 
 /// Whether a field can be outdated after `kubectl scale` or with a newer chart, and no pod restarts for it.

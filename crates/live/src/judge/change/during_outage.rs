@@ -192,7 +192,7 @@ pub(crate) fn shorten(plan: &mut Plan, has_moved_volumes: bool) {
         "Restart all pods. They wait for a recovery, so they have no quorum to lose"
     } else {
         "Restart crash-looping pods. Wait until the pods on working nodes are Ready, and their volumes have their size"
-    }));
+    }), &[]);
     for restart in &mut plan.restarts {
         restart.standing = None; // it assumes that all other pods are up
     }

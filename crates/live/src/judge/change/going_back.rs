@@ -1,13 +1,15 @@
 //! Makes the state that a rollback or a revert leads to from earlier revisions.
 
 use rqchart::Manifest;
+use rqchart::internal::parts::Parts;
+use rqchart::plan::differences;
 use serde_json::Value;
 
 use super::application::with_application_of;
 use super::desired::Desired;
 use super::intent::Part;
-use super::kept_sizes::{keep_sizes, note_in_values};
-use crate::observe::revision::application::{ApplicationRecord, Applied};
+use super::kept_sizes::{keep_again, keep_sizes, note_in_values};
+use crate::observe::revision::application::{ApplicationRecord, Applied, KeptSize, applied_application};
 use crate::observe::revision::{Revision, RevisionStatus, StoredChart, last_working_database};
 
 /// The values that describe the application.
@@ -32,13 +34,43 @@ impl Desired {
     /// Returns the same with no volume smaller than among the `present` objects.
     pub(crate) fn with_sizes_of(mut self, present: &[Manifest]) -> Self {
         self.intent.edit_rollback(|rollback| rollback.keeps_sizes = true);
-        self.kept_sizes = keep_sizes(&mut self.objects, present);
-        if !self.kept_sizes.is_empty() && self.values.is_object() {
+        let kept = keep_sizes(&mut self.objects, present);
+        if !kept.is_empty() && self.values.is_object() {
             let before = self.values.clone();
-            note_in_values(&mut self.values, &self.objects, &self.kept_sizes);
+            note_in_values(&mut self.values, &self.objects, &kept);
             self.chart = self.chart.map(|chart| chart.with_unchanged_defaults(&self.values, &before));
         }
+        self.kept_sizes.extend(kept);
         self
+    }
+
+    /// Returns the same with the sizes that going back has kept. A template may have a size that no value can correct.
+    pub(crate) fn with_kept_sizes(mut self, history: &[Revision]) -> Self {
+        if let Some(applied) = applied_application(history).filter(|_| !self.intent.is_rollback()) {
+            self.kept_sizes.extend(keep_again(&mut self.objects, &applied.application.kept_sizes));
+        }
+        self
+    }
+
+    /// Returns the kept sizes that a revision records. Those of the database are in its values.
+    pub(super) fn kept_sizes_of_application(&self) -> Vec<KeptSize> {
+        let application = Parts::read(&self.objects).application;
+        self.kept_sizes
+            .iter()
+            .filter(|kept| application.iter().any(|it| it.is_named_by(&kept.object)))
+            .cloned()
+            .collect()
+    }
+
+    /// Whether it returns to the last working database, after a change of that has failed or was interrupted.
+    pub(crate) fn undoes_failed_database(&self, history: &[Revision]) -> bool {
+        let target = history.iter().find(|it| Some(it.number) == self.intent.rollback_to());
+        let Some((target, working)) = target.zip(last_working_database(history)) else { return false };
+        let has_failed = |it: &Revision| {
+            it.number > working.number && it.status != RevisionStatus::Reverted && !it.application.leaves_database
+        };
+        let database = |it: &Revision| Parts::read(&it.objects()).database.into_iter().cloned().collect::<Vec<_>>();
+        history.iter().any(has_failed) && differences(&database(working), &database(target)).is_empty()
     }
 }
 
@@ -72,8 +104,9 @@ pub(crate) fn revision_after_revert(
     if database.number != application.number {
         desired = desired.with_database_of(database);
     }
+    let kept_before = desired.kept_sizes.len();
     let desired = desired.with_sizes_of(applied);
-    if desired.kept_sizes.is_empty() || application.status != RevisionStatus::Succeeded {
+    if desired.kept_sizes.len() == kept_before || application.status != RevisionStatus::Succeeded {
         return None;
     }
     let number = failed.number.saturating_add(1);
@@ -83,6 +116,8 @@ pub(crate) fn revision_after_revert(
         // The same command repeats none of these.
         hooks: record.interrupted.as_ref().map(|_| record.hooks.clone()).unwrap_or_default(),
         interrupted: record.interrupted.clone(),
+        versions: record.versions.clone(),
+        kept_sizes: desired.kept_sizes_of_application(),
         ..ApplicationRecord::default()
     };
     let stored = |manifests: Vec<Manifest>| manifests.into_iter().map(|it| it.object).collect();

@@ -5,22 +5,13 @@ use std::fmt;
 use rqchart::Manifest;
 use rqchart::internal::parts::{ObjectRole, Roles};
 use rqchart::internal::views::{ObjectExt as _, ObjectView, millis};
-use rqchart_core::plan::ObjectRef;
 use serde_json::Value;
 
 use crate::connect::kubernetes::manifest;
 use crate::observe::inventory::is_same;
+use crate::observe::revision::application::KeptSize;
 
 const REQUEST: &str = "/spec/resources/requests/storage";
-
-/// A volume that stays larger than an earlier manifest says.
-#[derive(Debug, Clone, PartialEq)]
-pub(crate) struct KeptSize {
-    /// A PVC, a PersistentVolume or a StatefulSet.
-    object: ObjectRef,
-    earlier: Value,
-    present: Value,
-}
 
 impl fmt::Display for KeptSize {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -40,6 +31,22 @@ pub(crate) fn keep_sizes(objects: &mut [Manifest], present: &[Manifest]) -> Vec<
         for other in present {
             if is_same(other, object) {
                 kept.extend(raise(object, other));
+            }
+        }
+    }
+    kept
+}
+
+/// Raises the sizes that some manifests still have as before, although an earlier run has kept larger ones.
+pub(super) fn keep_again(objects: &mut [Manifest], earlier: &[KeptSize]) -> Vec<KeptSize> {
+    let mut kept = Vec::new();
+    for size in earlier {
+        for object in objects.iter_mut().filter(|it| it.is_named_by(&size.object)) {
+            for (_, pointer) in size_pointers(object) {
+                if let Some(own) = object.object.pointer_mut(&pointer).filter(|own| **own == size.earlier) {
+                    own.clone_from(&size.present);
+                    kept.push(size.clone());
+                }
             }
         }
     }

@@ -1,31 +1,15 @@
 //! The reasons to refuse a change.
 
-use std::fmt;
-
 use rqchart_core::ids::is_obstacle;
 use rqchart_core::manual::MANUAL;
 use rqchart_core::plan::{Action, ConsequenceKind, Plan};
-use serde::Serialize;
 
+use super::differences::BROKEN;
 use super::ids::{
-    BACKUP_NOT_LOADED, CERTIFICATE_INVALID, DROPPED_CHART, MISSING_OBJECT, NO_NODE, NO_ROOM, NO_SAFE_STEPS, QUOTA,
-    REJECTED, SHARED_UPLOAD, UNHEALTHY, UPLOAD_LOST,
+    BACKUP_NOT_LOADED, CERTIFICATE_INVALID, DROPPED_CHART, HOOKS_NEED_DATABASE, MISSING_OBJECT, NO_NODE, NO_ROOM,
+    NO_SAFE_STEPS, QUOTA, REJECTED, SHARED_UPLOAD, UNHEALTHY, UPLOAD_LOST,
 };
-use crate::error::{Error, Result};
-
-/// A failed preflight check: a reason not to apply a change. `rqchart explain ID` explains each.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-#[doc(alias = "preflight")]
-pub struct Obstacle {
-    /// Its stable id.
-    pub id: &'static str,
-    /// What is wrong, and what to do.
-    pub message: String,
-    /// Whether [`ApplyOptions::allow`](super::ApplyOptions::allow) can accept it.
-    pub can_be_allowed: bool,
-}
+use crate::error::{Error, Obstacle, ReleaseState, Result};
 
 impl Obstacle {
     /// The ids of the preflight checks. Some consequences of a plan are obstacles, too.
@@ -68,9 +52,26 @@ impl Obstacle {
     }
 }
 
-impl fmt::Display for Obstacle {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "[{}] {}", self.id, self.message)
+impl Error {
+    /// Returns whether the same call can succeed later, without other values or options.
+    ///
+    /// That holds after a failure of the connection, for an unfinished change or a wait that has timed out, and for a refusal whose causes can end by themselves,
+    /// such as a pod that is down. It doesn't hold for a change that was reverted.
+    #[doc(alias = "retryable")]
+    pub fn can_retry(&self) -> bool {
+        let can_end = |obstacle: &Obstacle| {
+            [UNHEALTHY, HOOKS_NEED_DATABASE, MISSING_OBJECT, NO_NODE, QUOTA].contains(&obstacle.id)
+                || BROKEN.iter().any(|kind| kind.name() == obstacle.id)
+        };
+        // A plan for a broken cluster has no steps until that is repaired.
+        let can_end = |obstacle: &Obstacle| {
+            can_end(obstacle) || obstacle.id == NO_SAFE_STEPS && self.obstacles().iter().any(can_end)
+        };
+        match self.release_state() {
+            Some(ReleaseState::Reverted) => false,
+            _ if !self.obstacles().is_empty() => self.obstacles().iter().all(can_end),
+            _ => self.is_transport_error() || self.is_retryable(),
+        }
     }
 }
 

@@ -108,7 +108,7 @@ pub(crate) fn decide(
     journal.first_backup =
         first_backup((journal.awaited_backup(), data), &objects, options, commands).map_err(|it| {
             let allow = format!("To go on without it, leave out --from-copy, and add --allow {}", it.id);
-            Error::refused(it.to_string()).and(&allow)
+            Error::refused(it.to_string()).with_obstacles(vec![it]).and(&allow)
         })?;
     Ok(())
 }

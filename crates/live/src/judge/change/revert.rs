@@ -2,11 +2,13 @@
 
 use rqchart::Manifest;
 use rqchart::internal::parts::{ApplicationChange, Parts};
-use rqchart_core::plan::{Action, Condition, ObjectChange, Plan, Step};
+use rqchart_core::plan::{Action, Condition, ConsequenceKind, ObjectChange, ObjectRef, Plan, Step};
 use rqchart_core::release::KubeVersion;
 
 use super::application::failure::is_affected;
+use super::application::{autoscaled_counts, reminders};
 use super::planner::Planner;
+use crate::connect::commands::Commands;
 use crate::connect::kubernetes::ordinal;
 use crate::error::{Error, Result};
 use crate::judge::workloads::has_readiness;
@@ -20,6 +22,7 @@ pub(crate) struct RevertFacts {
     /// As in [`Facts`](super::facts::Facts).
     pub(crate) storage: Option<Vec<Manifest>>,
     pub(crate) version: KubeVersion,
+    pub(crate) commands: Commands,
 }
 
 /// Returns how a run's database is reverted, or why it can't be.
@@ -41,6 +44,10 @@ pub(crate) fn database_revert(journal: &Journal) -> Result<Revert> {
 pub(crate) struct RevertPlan {
     pub(crate) steps: Vec<Task>,
     pub(crate) temporary: Vec<Manifest>,
+    /// See [`Journal::replicas`].
+    pub(crate) replicas: Vec<(ObjectRef, u32)>,
+    /// See [`Journal::reminders`].
+    pub(crate) reminders: Vec<String>,
 }
 
 /// Returns the steps that lead from the live objects back to earlier ones. None of them runs a hook.
@@ -62,12 +69,22 @@ pub(crate) fn plan(
     planner.leave_database(&mut plan);
     let mut temporary = Vec::new();
     if journal.phase().is_application() {
-        temporary = ApplicationChange { old: &planner.old, new: &earlier, hooks: &[] }.replace_without_gap(&mut plan);
-        if let Some(wait) = wait_for_application(&earlier, &plan.objects) {
-            plan.add_rollout(wait);
+        let sides = ApplicationChange { old: &planner.old, new: &earlier, hooks: &[] };
+        temporary = sides.replace_without_gap(&mut plan);
+        let awaited = changed_workloads(&earlier, &plan.objects);
+        if !awaited.is_empty() {
+            let renamed = sides.renamed_workloads(&plan, &awaited);
+            plan.add_rollout(Step::wait_for_workloads(awaited), &renamed);
         }
     }
-    Ok(RevertPlan { steps: revert_steps(&plan)?, temporary })
+    check_safe(&plan)?;
+    drop_precautions(&mut plan);
+    Ok(RevertPlan {
+        steps: plan.steps.iter().map(Task::from).collect(),
+        temporary,
+        replicas: autoscaled_counts(&plan, &facts.found, &earlier),
+        reminders: reminders::find(&plan, &facts.found, &earlier, &facts.commands),
+    })
 }
 
 /// Returns the ordinal after the last member of a StatefulSet. `None` without a leader.
@@ -76,17 +93,21 @@ pub(crate) fn members_end(seen: &Observation, set: &str) -> Option<u32> {
     Some(ordinals.max().map_or(0, |last| last + 1))
 }
 
-/// Returns the step that waits for the workloads of the application that a revert changes.
-fn wait_for_application(previous: &[Manifest], changes: &[ObjectChange]) -> Option<Step> {
+/// Returns the workloads of the application that a revert changes.
+fn changed_workloads(previous: &[Manifest], changes: &[ObjectChange]) -> Vec<ObjectRef> {
     let mut workloads = Parts::read(previous).application;
     workloads.retain(|workload| has_readiness(workload) && is_affected(workload, previous, changes));
-    (!workloads.is_empty()).then(|| Step::wait_for_workloads(workloads.into_iter().map(Manifest::reference).collect()))
+    workloads.into_iter().map(Manifest::reference).collect()
 }
 
-/// Returns the steps that revert a change, unless they need a person's decision.
-///
-/// That state has worked, so it needs no backup and no canary. Disks that work aren't replaced.
-fn revert_steps(plan: &Plan) -> Result<Vec<Task>> {
+/// Whether a rollback can take the steps of a revert. Otherwise its own plan has the obstacles that a person must decide on.
+pub(super) fn can_undo(plan: &Plan) -> bool {
+    let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
+    check_safe(plan).is_ok() && !actions.any(|action| matches!(action, Action::Load { .. }))
+}
+
+/// Fails if going back needs a person's decision.
+fn check_safe(plan: &Plan) -> Result<()> {
     let unsafe_because = |text: &str| Err(Error::refused(format!("going back isn't safe: {text}")));
     if let Some(loss) = plan.consequences.iter().find(|consequence| consequence.id.may_lose_data()) {
         return unsafe_because(&loss.message);
@@ -95,6 +116,11 @@ fn revert_steps(plan: &Plan) -> Result<Vec<Task>> {
     if let Some(stop) = before_changes.find(|step| step.actions.contains(&Action::Stop)) {
         return unsafe_because(plan.consequences.first().map_or(&stop.text, |worst| &worst.message));
     }
+    Ok(())
+}
+
+/// The earlier state has worked, so it needs no backup and no canary. Disks that work aren't replaced.
+pub(super) fn drop_precautions(plan: &mut Plan) {
     let is_needed = |action: &Action| {
         !matches!(
             action,
@@ -105,12 +131,11 @@ fn revert_steps(plan: &Plan) -> Result<Vec<Task>> {
                 | Action::Wait { condition: Condition::Stable { .. }, .. }
         )
     };
-    let mut steps: Vec<_> = plan.steps.iter().map(Task::from).collect();
-    for step in &mut steps {
+    for step in &mut plan.steps {
         step.actions.retain(is_needed);
     }
-    steps.retain(|step| !step.actions.is_empty());
-    Ok(steps)
+    plan.steps.retain(|step| !step.actions.is_empty());
+    plan.consequences.retain(|it| it.id != ConsequenceKind::NoBackup);
 }
 
 #[cfg(test)]
@@ -123,10 +148,10 @@ mod tests {
 
     fn back(failed: &str, previous: &str) -> Result<Vec<Action>> {
         let [old, new] = [failed, previous].map(|values| render(values, &Target::default()).unwrap().objects());
-        Ok(revert_steps(&plan_direct(&old, &new, KubeVersion::DEFAULT))?
-            .into_iter()
-            .flat_map(|step| step.actions)
-            .collect())
+        let mut plan = plan_direct(&old, &new, KubeVersion::DEFAULT);
+        check_safe(&plan)?;
+        drop_precautions(&mut plan);
+        Ok(plan.steps.into_iter().flat_map(|step| step.actions).collect())
     }
 
     #[test]

@@ -1,17 +1,31 @@
 //! The warnings of a change that no other decision has.
 
+use rqchart::internal::parts::Parts;
 use rqchart_core::plan::{ConsequenceKind, Plan};
 
+use super::differences::changed_parts;
 use super::during_repair::given_up_sets;
 use super::facts::Start;
 use super::{Request, backups};
 use crate::judge::problems::neighbours::foreign_address;
 use crate::observe::observation::scaled_in_from;
 use crate::observe::revision::RunKind;
+use crate::observe::revision::application::ApplicationRecord;
 
 pub(super) fn about_managers(plan: &Plan) -> Vec<String> {
     let others = plan.consequences.iter().filter(|it| it.id == ConsequenceKind::OtherManager);
     others.map(|other| format!("{}: {}", other.object.as_deref().unwrap_or_default(), other.message)).collect()
+}
+
+/// Names the other command, if a plain rollback leaves the application as it is.
+pub(super) fn about_rollback(request: &Request<'_>, plan: &Plan, record: &ApplicationRecord) -> Option<String> {
+    let Request { desired, facts, .. } = request;
+    let is_plain = desired.intent.is_rollback() && !desired.intent.is_only_for_application();
+    let [_, changes_application] = changed_parts(plan, record);
+    (is_plain && !changes_application && !Parts::read(&facts.planned).application.is_empty()).then(|| {
+        let other = facts.commands.rqchart("rollback", "--application");
+        format!("the application stays as it is. This takes it back to its last working version: {other}")
+    })
 }
 
 pub(super) fn about_release(request: &Request<'_>, kind: RunKind, awaits_backup: bool) -> Vec<String> {

@@ -14,8 +14,10 @@ use rqchart::Manifest;
 use rqchart::internal::parts::Parts;
 use rqchart_core::plan::{Action, ObjectRef};
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use super::Revision;
+use super::versions::Versions;
 
 /// What a revision knows about the application.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -43,6 +45,20 @@ pub(crate) struct ApplicationRecord {
     /// The backup from before the hooks of the first of the failed runs that precede this one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) earlier_backup: Option<PathBuf>,
+    #[serde(skip_serializing_if = "Versions::is_empty")]
+    pub(crate) versions: Versions,
+    /// The volumes of the application that are larger than its templates say.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) kept_sizes: Vec<KeptSize>,
+}
+
+/// A volume that stays larger than an earlier manifest says.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct KeptSize {
+    /// A PVC, a PersistentVolume or a StatefulSet.
+    pub(crate) object: ObjectRef,
+    pub(crate) earlier: Value,
+    pub(crate) present: Value,
 }
 
 /// A version of the application.
@@ -188,14 +204,25 @@ impl ApplicationRecord {
     /// Makes the version of this run the applied one. That happens before its first manifest is sent.
     pub(crate) fn switch(&mut self) {
         if let Some(next) = self.next.take() {
+            if next.checksum != self.applied.checksum {
+                self.versions.take_up(&next.checksum);
+            }
             self.applied = next;
         }
     }
 
     /// Gives the version of this run up for an earlier one.
     pub(crate) fn revert(&mut self, earlier: Applied) {
+        if earlier.checksum != self.applied.checksum {
+            self.versions.give_up(&self.applied.checksum);
+        }
         self.applied = earlier;
         self.next = None;
+    }
+
+    /// Records the result of a wait for all workloads.
+    pub(crate) fn note_readiness(&mut self, is_ready: bool) {
+        self.versions.note_readiness(&self.applied.checksum, is_ready);
     }
 
     /// Notes that the version of this run hasn't failed, although it will be reverted.

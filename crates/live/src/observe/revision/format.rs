@@ -10,7 +10,7 @@ use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
-use rqchart_core::plan::{Action, Step};
+use rqchart_core::plan::{Action, ObjectRef, Step};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -59,6 +59,18 @@ pub(crate) struct Journal {
     /// The revision that a rollback returns to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) rollback_to: Option<u32>,
+    /// Whether that rollback is for the application alone.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) rolls_back_application: bool,
+    /// The objects that going back has skipped, so that they don't hold the workloads back.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) left_out: Vec<LeftOut>,
+    /// The numbers of pods that replaced workloads get again, because an autoscaler has set them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) replicas: Vec<(ObjectRef, u32)>,
+    /// Why the application may not serve after it has gone back, each with a command.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) reminders: Vec<String>,
     /// The backup to load after the steps. Until it is loaded, each later revision inherits it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) first_backup: Option<FirstBackup>,
@@ -74,6 +86,14 @@ pub(crate) struct Journal {
     /// Only e726374 sets it: see [`released`](super::released).
     #[serde(rename = "hasStartedHook", default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) released_has_started_hook: bool,
+}
+
+/// An object that hasn't gone back.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct LeftOut {
+    pub(crate) object: ObjectRef,
+    /// It follows "because", and says what to do.
+    pub(crate) reason: String,
 }
 
 /// How far a deletion has come with its hooks.
@@ -128,6 +148,15 @@ impl From<&Step> for Task {
 impl Journal {
     pub(crate) fn actions(&self) -> impl Iterator<Item = &Action> {
         self.steps.iter().flat_map(|step| &step.actions)
+    }
+
+    /// Whether it is a rollback or a revert.
+    pub(crate) fn goes_back(&self) -> bool {
+        self.kind.is_revert() || self.rollback_to.is_some()
+    }
+
+    pub(crate) fn has_left_out(&self, object: &Manifest) -> bool {
+        self.left_out.iter().any(|it| object.is_named_by(&it.object))
     }
 
     /// Returns the actions of the steps that aren't done.
@@ -229,6 +258,7 @@ impl Journal {
         self.done = 0;
         self.before = None;
         self.application_from = None;
+        self.left_out.clear();
     }
 
     /// Returns the first backup, unless clients have it already.

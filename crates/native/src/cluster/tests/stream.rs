@@ -7,7 +7,7 @@ const OBJECT: &str = "metadata: {name: rqdb, namespace: db}\nspec: {replicas: 5}
 fn manifests(renderer: &Renderer) -> String {
     let target = Target { name: "rqdb".to_owned(), namespace: "db".to_owned(), ..Target::default() };
     let values = renderer.merge(&[Layer::Set("replicas=5")]);
-    let rendering = Input { renderer, target: &target, values: &values }.render().unwrap();
+    let rendering = Input { renderer, target: &target, values: &values }.run(crate::Operation::Render).unwrap();
     crate::bundle::stream(&rendering.documents.iter().collect::<Vec<_>>(), "rqlite")
 }
 

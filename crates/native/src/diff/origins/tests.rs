@@ -19,7 +19,7 @@ static FOUND: LazyLock<(Vec<Document>, Origins)> = LazyLock::new(|| {
     let chart = Chart::embedded();
     let release = Release::new("rqdb", "default", chart.info().clone(), KubeVersion::DEFAULT).unwrap();
     let renderer = Renderer::new(chart).unwrap();
-    let documents = renderer.render(&values, &release).unwrap().documents;
+    let documents = renderer.run(crate::Operation::Render, &values, &release).unwrap().documents;
     let origins = origins(&renderer, &values, &release).unwrap().unwrap();
     (documents, origins)
 });

@@ -149,8 +149,10 @@ fn keys_with_another_meaning_are_converted() {
         let renderer = Renderer::new(Chart::embedded()).unwrap();
         let text = converted(old);
         let merged = renderer.merge(&[values::Layer::File { name: "new.yaml", text: text.as_bytes() }]);
-        let rendering = Input { renderer: &renderer, target: &Target::default(), values: &merged }.lint().unwrap();
-        assert!(!rendering.documents.is_empty(), "{old}: {:?}", rendering.diagnostics);
+        let rendering = Input { renderer: &renderer, target: &Target::default(), values: &merged }
+            .run(crate::Operation::Lint)
+            .unwrap();
+        assert!(!rendering.documents.is_empty(), "{old}: {:?}", rendering.findings);
     }
 }
 
@@ -241,7 +243,8 @@ fn secrets_are_in_the_manifests_and_not_in_the_values() {
     // The release finds the keys that it needs.
     let secrets = crate::objects::parse_text("secrets", &secrets).unwrap();
     let release = Release::new("rqdb", "default", Chart::embedded().info().clone(), KubeVersion::DEFAULT).unwrap();
-    let rendering = Renderer::new(Chart::embedded()).unwrap().render(&read(&text), &release).unwrap();
+    let rendering =
+        Renderer::new(Chart::embedded()).unwrap().run(crate::Operation::Render, &read(&text), &release).unwrap();
     for name in rendering.topology.unwrap().access.existing_secrets() {
         assert!(secrets.iter().any(|secret| secret.name == name), "{name}");
     }

@@ -6,9 +6,9 @@ use crate::{Chart, Renderer, objects};
 
 fn found(values: &Value) -> Vec<(String, String, String, Vec<String>)> {
     let release = Release::new("rqdb", "db", Chart::embedded().info().clone(), KubeVersion::DEFAULT).unwrap();
-    let rendering = Renderer::new(Chart::embedded()).unwrap().render(values, &release).unwrap();
+    let rendering = Renderer::new(Chart::embedded()).unwrap().run(crate::Operation::Render, values, &release).unwrap();
     let manifests = objects::parse(&rendering.documents).unwrap();
-    assert!(!manifests.is_empty(), "{:?}", rendering.diagnostics);
+    assert!(!manifests.is_empty(), "{:?}", rendering.findings);
     let found = find(&manifests).into_iter().filter(|one| one.kind != "Namespace");
     found.map(|one| (one.kind, one.name, one.purpose, one.keys)).collect()
 }

@@ -1,7 +1,7 @@
-//! Decides which replaced Deployments can serve without a gap, and makes their temporary copies.
+//! Decides which replaced or renamed workloads can serve without a gap, and makes temporary copies of Deployments.
 
 use rqchart_core::internal::Handover;
-use rqchart_core::plan::{ConsequenceKind, Fate, Plan};
+use rqchart_core::plan::{ConsequenceKind, Fate, ObjectRef, Plan};
 use rqchart_core::topology::checksum;
 use serde_json::{Value, json};
 
@@ -50,25 +50,49 @@ impl ApplicationChange<'_> {
         copies
     }
 
+    /// Returns the removed workloads that can serve until the `awaited` ones are ready, because one of those is new.
+    pub fn renamed_workloads(self, plan: &Plan, awaited: &[ObjectRef]) -> Vec<ObjectRef> {
+        let [removed, added] = [(self.old, Fate::Removed), (self.new, Fate::Added)].map(|(side, fate)| {
+            let application = Parts::read(side).application;
+            let changes = plan.objects.iter().filter(|change| change.change == fate);
+            let workloads = changes.filter_map(|change| find(&application, change));
+            workloads
+                .filter(|it| matches!(it.known_kind(), "Deployment" | "StatefulSet" | "DaemonSet"))
+                .collect::<Vec<_>>()
+        });
+        let can_overlap = |old: &Manifest, new: &Manifest| {
+            let shares_claim = |name: &str| PodView(old.pod()).claim_names().any(|it| it == name);
+            let forbids_overlap = |it: &Manifest| it.is_kind("Deployment") && !it.starts_new_pods_first();
+            let competes = PodView(new.pod()).claim_names().any(|name| shares_claim(name) && self.is_exclusive(name));
+            !(forbids_overlap(new) || competes || has_host_port(old) && has_host_port(new))
+        };
+        let has_successor = added.iter().any(|new| awaited.iter().any(|it| new.is_named_by(it)));
+        let can_stay = |old: &&Manifest| has_successor && added.iter().all(|new| can_overlap(old, new));
+        removed.into_iter().filter(can_stay).map(Manifest::reference).collect()
+    }
+
+    /// Whether only one node can mount a PVC.
+    fn is_exclusive(self, name: &str) -> bool {
+        let mut claims = self.new.iter().chain(self.old).filter(|it| it.is_kind("PersistentVolumeClaim"));
+        let claim = claims.find(|claim| claim.name == name);
+        claim.is_some_and(|claim| claim.as_claim().access_modes().all(|mode| mode.starts_with("ReadWriteOnce")))
+    }
+
     /// Returns why the old and the new pods can't run at the same time.
     fn conflict(self, old: &Manifest, new: &Manifest) -> Option<String> {
         if !new.starts_new_pods_first() {
             return Some("its strategy starts no new pod beside an old one".to_owned());
         }
-        let is_exclusive = |name: &str| {
-            let mut claims = self.new.iter().chain(self.old).filter(|it| it.is_kind("PersistentVolumeClaim"));
-            let claim = claims.find(|claim| claim.name == name);
-            claim.is_some_and(|claim| claim.as_claim().access_modes().all(|mode| mode.starts_with("ReadWriteOnce")))
-        };
         // The temporary pods also run beside the final ones.
-        let claim = PodView(new.pod()).claim_names().find(|name| is_exclusive(name));
-        let has_host_port = |workload: &Manifest| {
-            let mut ports = PodView(workload.pod()).containers().flat_map(ContainerView::ports);
-            PodView(workload.pod()).spec()["hostNetwork"] == true || ports.any(|port| port["hostPort"].is_number())
-        };
+        let claim = PodView(new.pod()).claim_names().find(|name| self.is_exclusive(name));
         let port = (has_host_port(old) && has_host_port(new)).then(|| "its pods need a port of their node".to_owned());
         claim.map(|name| format!("only one node can mount the PVC {name}")).or(port)
     }
+}
+
+fn has_host_port(workload: &Manifest) -> bool {
+    let mut ports = PodView(workload.pod()).containers().flat_map(ContainerView::ports);
+    PodView(workload.pod()).spec()["hostNetwork"] == true || ports.any(|port| port["hostPort"].is_number())
 }
 
 fn explain(plan: &mut Plan, deployment: &Manifest, sentence: &str) {

@@ -4,7 +4,7 @@ use rqchart_core::release::{KubeVersion, Release};
 use serde_json::json;
 
 use super::*;
-use crate::{Chart, Renderer, Rendering};
+use crate::{Chart, Rendered, Renderer};
 
 /// The arguments that the default `membership.grace` renders.
 const REAP: &str = "-raft-reap-node-timeout=5m";
@@ -192,16 +192,16 @@ fn a_failed_operation_is_named_with_the_reason() {
     }
 }
 
-fn rendered(values: &Value) -> Rendering {
+fn rendered(values: &Value) -> Rendered {
     let chart = Chart::embedded();
     let release = Release::new("rqdb", "default", chart.info().clone(), KubeVersion::DEFAULT).unwrap();
-    Renderer::new(chart).unwrap().render(values, &release).unwrap()
+    Renderer::new(chart).unwrap().run(crate::Operation::Render, values, &release).unwrap()
 }
 
 fn findings(patches: &Value) -> Vec<String> {
     let rendering = rendered(&json!({ "patches": patches }));
-    let findings = rendering.diagnostics;
-    assert_eq!(rendering.documents.is_empty(), findings.iter().any(Diagnostic::is_error));
+    let findings = rendering.findings;
+    assert_eq!(rendering.documents.is_empty(), findings.iter().any(|it| it.is_error()));
     findings.iter().map(|finding| format!("{} {} {}", finding.severity, finding.code, finding.path)).collect()
 }
 
@@ -211,7 +211,7 @@ fn only_patched_documents_are_written_anew() {
     let patch =
         json!({ "kind": "Service", "name": "rqdb-client", "merge": { "metadata": { "labels": { "a": "no" } } } });
     let patched = rendered(&json!({ "patches": [patch] }));
-    assert_eq!(patched.diagnostics, []);
+    assert_eq!(patched.findings, []);
     for (before, after) in plain.iter().zip(&patched.documents) {
         if before.template == "templates/service-client.yaml" {
             assert_eq!(after.path, "/patches/0");
@@ -240,7 +240,7 @@ fn a_patch_without_a_name_changes_all_objects_of_its_kind_and_later_patches_see_
 
 #[test]
 fn a_patch_without_a_target_suggests_possible_ones() {
-    let finding = |patch: Value| rendered(&json!({ "patches": [patch] })).diagnostics.remove(0).to_string();
+    let finding = |patch: Value| rendered(&json!({ "patches": [patch] })).findings.remove(0).to_string();
     assert_eq!(
         finding(json!({ "kind": "Statefulset", "merge": {} })),
         "error[patch-target]: patches[0].kind: no Statefulset is rendered (did you mean \"StatefulSet\"?)"
@@ -324,7 +324,7 @@ fn arguments_missing_in_a_replaced_list_are_reported() {
     let messages = |values: &Value, patch: Value| -> Vec<String> {
         let mut values = values.clone();
         values["patches"] = json!([patch]);
-        let findings = rendered(&values).diagnostics;
+        let findings = rendered(&values).findings;
         findings.iter().filter(|finding| finding.code == Code::PatchIdentity).map(ToString::to_string).collect()
     };
     let args = |args: Value| {
@@ -405,7 +405,7 @@ fn the_volumes_of_scripts_and_database_cannot_change() {
     ] {
         let mut values = values.clone();
         values["patches"] = json!([{ "kind": "StatefulSet", "merge": merge }]);
-        let findings = rendered(&values).diagnostics;
+        let findings = rendered(&values).findings;
         let identity = findings.iter().filter(|finding| finding.code == Code::PatchIdentity);
         let found: Vec<_> = identity.map(|finding| finding.path.clone()).collect();
         let expected: Vec<_> = expected.iter().map(|place| format!("/patches/0/merge/spec/{place}")).collect();
@@ -438,7 +438,7 @@ fn the_pruner_and_the_services_of_single_pods_cannot_change() {
         let name = if kind == "Service" { "rqdb-1" } else { "rqdb-prune" };
         let mut values = values.clone();
         values["patches"] = json!([{ "kind": kind, "name": name, "merge": { "spec": spec } }]);
-        let findings = rendered(&values).diagnostics;
+        let findings = rendered(&values).findings;
         let identity = findings.iter().filter(|finding| finding.code == Code::PatchIdentity);
         let found: Vec<_> = identity.map(|finding| finding.path.clone()).collect();
         let expected: Vec<_> = expected.iter().map(|place| format!("/patches/0/merge/spec/{place}")).collect();
@@ -461,7 +461,7 @@ fn fields_that_identify_the_readers_cannot_change() {
         ),
     ] {
         let patches = json!([{ "kind": kind, "name": name, "merge": merge }]);
-        let findings = rendered(&json!({ "readers": { "replicas": 2 }, "patches": patches })).diagnostics;
+        let findings = rendered(&json!({ "readers": { "replicas": 2 }, "patches": patches })).findings;
         let found: Vec<_> = findings.iter().map(|f| format!("{} {}", f.code, f.path)).collect();
         assert_eq!(found, [format!("patch-identity /patches/0/merge/{place}")], "{patches}");
     }
@@ -487,7 +487,7 @@ fn findings_do_not_show_the_content_of_secrets() {
     });
     for path in ["/stringData", "/stringData/users.json", "/stringData/probe-password"] {
         let patch = json!({ "kind": "Secret", "json": [{ "op": "test", "path": path, "value": 1 }] });
-        let findings = rendered(&json!({ "auth": auth, "patches": [patch] })).diagnostics;
+        let findings = rendered(&json!({ "auth": auth, "patches": [patch] })).findings;
         assert_eq!(findings.iter().map(|finding| finding.code).collect::<Vec<_>>(), [Code::PatchFailed]);
         assert!(!format!("{findings:?}").contains("hidden"), "{findings:?}");
     }
@@ -505,7 +505,7 @@ fn extra_objects_get_the_metadata_of_the_release_and_the_place_of_their_kind() {
         object("Ingress", "networking.k8s.io/v1", "i"), elsewhere, object("ClusterRole", "rbac.authorization.k8s.io/v1", "a:b"), nowhere,
     ] });
     let rendering = rendered(&values);
-    assert_eq!(rendering.diagnostics, []);
+    assert_eq!(rendering.findings, []);
     let order: Vec<_> = rendering.documents.iter().map(|document| document.template.as_str()).collect();
     assert_eq!(order[3..5], ["extraObjects/1.yaml", "templates/configmap-scripts.yaml"]);
     assert_eq!(order[5], "extraObjects/2.yaml");
@@ -526,7 +526,7 @@ fn extra_objects_get_the_metadata_of_the_release_and_the_place_of_their_kind() {
 #[test]
 fn extra_objects_are_checked_and_patches_do_not_change_them() {
     let found = |values: Value| -> Vec<String> {
-        rendered(&values).diagnostics.iter().map(|f| format!("{} {} {}", f.severity, f.code, f.path)).collect()
+        rendered(&values).findings.iter().map(|f| format!("{} {} {}", f.severity, f.code, f.path)).collect()
     };
     let service = |name: &str, selector: Value| {
         let spec = json!({ "selector": selector, "ports": [{ "port": 1, "targetPort": "http" }] });

@@ -19,14 +19,16 @@ use crate::observe::release_objects::needed_by;
 
 /// How long a working controller may take to remove its finalizer.
 const FINALIZERS: Duration = Duration::from_secs(3);
+/// How long a running Job may hold the workloads back on the way to an earlier version.
+const LAST_SECONDS: Duration = Duration::from_secs(5);
 
 impl Run<'_> {
-    pub(super) async fn delete(&self, objects: &[ObjectRef]) -> Result<()> {
+    pub(super) async fn delete(&mut self, objects: &[ObjectRef]) -> Result<()> {
         let (options, guard, mut deleted) = (&self.cluster.options, self.guard_with_neighbours().await?, Vec::new());
         for object in objects {
             let Some(found) = self.to_delete(&guard, object).await? else { continue };
-            if found.object.is_kind("Job") && !found.object.is_binder() {
-                self.cluster.wait_until_ended(self.release, &found.object).await?;
+            if found.object.is_kind("Job") && !found.object.is_binder() && !self.wait_for_job(&found.object).await? {
+                continue;
             }
             let params = match found.object.known_kind() {
                 "Pod" if !self.is_original(&found.object) => continue,
@@ -40,6 +42,21 @@ impl Run<'_> {
             self.wait_until_gone(object).await?;
         }
         Ok(())
+    }
+
+    /// Waits until no container of a Job runs. Going back waits only for a moment, and returns `false` if it leaves the Job out.
+    async fn wait_for_job(&mut self, job: &Manifest) -> Result<bool> {
+        let goes_back = self.journal.goes_back();
+        let limit = if goes_back { LAST_SECONDS } else { self.cluster.options.timeout };
+        match answered(self.cluster.wait_until_ended(self.release, job, limit).await)? {
+            Ok(()) => Ok(true),
+            Err(_) if goes_back => {
+                let reason = format!("it still runs. {}", self.cluster.commands(self.release).way_to_stop(job));
+                self.leave_out(job, reason);
+                Ok(false)
+            }
+            Err(error) => Err(error),
+        }
     }
 
     /// Nothing depends on the end of an object that the application no longer has, so its finalizers get only a moment.

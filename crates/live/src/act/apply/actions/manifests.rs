@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
@@ -10,17 +11,18 @@ use rqchart::internal::parts::Parts;
 use rqchart::internal::views::{ObjectExt as _, ObjectView, named};
 use rqchart::plan::LAST_APPLIED;
 use rqchart_core::plan::ObjectRef;
+use rqchart_core::topology::OPTIONAL_APIS;
 use serde_json::{Value, json};
 
 use crate::act::apply::run::Run;
-use crate::act::apply::{removed_fields, takeover};
+use crate::act::apply::{lingering_fields, removed_fields, takeover};
 use crate::connect::gate::is_for_clients;
 use crate::connect::guard::Guard;
 use crate::connect::kubernetes::{MANAGER, Objects, of_kind, reference, runs_rqlite};
 use crate::connect::sent_object::for_server;
 use crate::error::{Error, Result};
-use crate::judge::change::application::others::is_paused_by_others;
 use crate::judge::change::{during_repair, others};
+use crate::judge::workloads::is_paused_by_others;
 use crate::observe::release_objects::was_applied_as;
 use crate::observe::workloads::SeenWorkload;
 
@@ -28,9 +30,13 @@ use crate::observe::workloads::SeenWorkload;
 const NEW_DEFINITION: Duration = Duration::from_secs(5);
 
 impl Run<'_> {
-    pub(super) async fn apply(&self, except: &[ObjectRef]) -> Result<()> {
+    pub(super) async fn apply(&mut self, except: &[ObjectRef]) -> Result<()> {
         let mut objects = self.objects();
         objects.retain(|object| except.iter().all(|it| !object.is_named_by(it)));
+        if self.journal.goes_back() {
+            self.leave_out_missing_kinds(&objects).await?;
+            objects.retain(|object| !self.journal.has_left_out(object));
+        }
         for set in objects.iter_mut().filter(|it| it.is_kind("StatefulSet") && self.journal.kind.works_during_outage())
         {
             let live = self.set(&set.name).await?.map(|live| live.object);
@@ -71,6 +77,16 @@ impl Run<'_> {
         for set in Parts::read(&self.objects()).application {
             if set.is_kind("StatefulSet") && objects.contains(set) {
                 self.cluster.options.retry(|| self.replace_stuck_pods(&guard, set)).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn leave_out_missing_kinds(&mut self, objects: &[Manifest]) -> Result<()> {
+        let (cluster, all) = (self.cluster, self.objects());
+        for object in objects.iter().filter(|object| all.iter().all(|it| !defines(it, object))).collect::<Vec<_>>() {
+            if cluster.options.retry(|| cluster.api.like(object)).await?.is_none() {
+                self.leave_out(object, missing_kind(object));
             }
         }
         Ok(())
@@ -132,10 +148,17 @@ impl Run<'_> {
             current.patch(&patch).await?;
         }
         let old_pods = live.as_ref().and_then(Manifest::pod_template).cloned();
-        let applied = guard.apply_over(live, &objects, MANAGER, sent).await?;
-        let goes_back = self.journal.kind.is_revert() || self.journal.rollback_to.is_some();
-        if goes_back
-            && is_paused_by_others(&applied.object, object)
+        let removed = live.as_ref().map(|live| lingering_fields::find(live, object)).unwrap_or_default();
+        let applied = guard.apply_over(live, &objects, MANAGER, &removed.clear_aliases(sent)).await?;
+        if let Some(warning) = removed.check(&objects, &applied.object, sent).boxed().await? {
+            self.cluster.options.step(&format!("warning: {warning}"));
+        }
+        let count = self.journal.replicas.iter().rfind(|(workload, _)| object.is_named_by(workload));
+        if let Some((_, replicas)) = count.filter(|_| applied.object.metadata()["generation"] == 1) {
+            applied.patch(&json!({ "spec": { "replicas": replicas } })).await?;
+        }
+        if self.journal.goes_back()
+            && is_paused_by_others(&applied.object, &object.object)
             && applied.object.pod_template() != old_pods.as_ref()
         {
             self.cluster.options.step(&format!("  Resuming the rollout of {}", reference(object)));
@@ -146,6 +169,14 @@ impl Run<'_> {
         }
         Ok(())
     }
+}
+
+/// Says that the cluster lacks the kind of an object, and what to do.
+pub(in crate::act::apply) fn missing_kind(object: &Manifest) -> String {
+    let api = OPTIONAL_APIS.iter().find(|api| object.is_kind(api.kind));
+    let source = api.map_or("its CustomResourceDefinition", |api| api.from);
+    let version = object.text("/apiVersion").unwrap_or_default();
+    format!("the cluster doesn't have this kind in {version}: install {source}")
 }
 
 /// Whether an object is the CustomResourceDefinition of another.

@@ -5,10 +5,9 @@ use k8s_openapi::api::core::v1::{Namespace, PersistentVolumeClaim};
 use rqchart::Manifest;
 use rqchart::internal::parts::uses;
 use rqchart_core::plan::{Action, Fate};
-use rqchart_core::topology::OPTIONAL_APIS;
 
 use super::Report;
-use crate::act::apply::actions::{defines, preparing_patch};
+use crate::act::apply::actions::{defines, missing_kind, preparing_patch};
 use crate::act::apply::removed_fields;
 use crate::act::apply::takeover::has_other_appliers;
 use crate::connect::cluster::Cluster;
@@ -32,7 +31,10 @@ impl Cluster {
         let changed = objects.iter().filter(|object| change.change_of(object).is_some()).collect::<Vec<_>>();
         let refusals = try_join_all(changed.iter().map(|it| self.try_object(change, it, has_namespace))).await?;
         for (object, refusal) in changed.iter().zip(refusals) {
-            if let Some(reason) = refusal {
+            let Some(reason) = refusal else { continue };
+            if change.desired.intent.is_rollback() && self.api.like(object).await?.is_none() {
+                found.warnings.push(format!("{} can't go back, because {reason}", reference(object)));
+            } else {
                 found.add(REJECTED, format!("{}: {reason}", reference(object)));
             }
         }
@@ -60,11 +62,7 @@ impl Cluster {
         let all = &change.desired.objects;
         let Some(kind) = self.api.like(object).await? else {
             let is_defined = all.iter().any(|it| defines(it, object));
-            let api = OPTIONAL_APIS.iter().find(|api| object.is_kind(api.kind));
-            let source = api.map_or("its CustomResourceDefinition", |api| api.from);
-            let version = object.text("/apiVersion").unwrap_or_default();
-            let message = format!("the cluster doesn't have this kind in {version}: install {source}");
-            return Ok((!is_defined).then_some(message));
+            return Ok((!is_defined).then(|| missing_kind(object)));
         };
         let is_in_new_namespace =
             of_kind(all, "Namespace").iter().any(|it| object.namespace.as_ref() == Some(&it.name));

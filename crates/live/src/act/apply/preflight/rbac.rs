@@ -79,9 +79,13 @@ pub(in crate::act::apply) fn action_permissions(
         Action::Scale { set, .. } | Action::SetImage { set, .. } | Action::ForgetReplicas { set, .. } => {
             (vec![set.kind.as_str()], "patch")
         }
-        Action::Patch { objects, .. } => (objects.iter().map(|object| object.known_kind()).collect(), "patch"),
+        Action::Patch { objects, .. } => {
+            (objects.iter().map(rqchart_core::plan::ObjectRef::known_kind).collect(), "patch")
+        }
         Action::PatchClaims { .. } => (vec!["PersistentVolumeClaim"], "patch"),
-        Action::Delete { objects, .. } => (objects.iter().map(|object| object.known_kind()).collect(), "delete"),
+        Action::Delete { objects, .. } => {
+            (objects.iter().map(rqchart_core::plan::ObjectRef::known_kind).collect(), "delete")
+        }
         Action::DeleteClaims { .. } => (vec!["PersistentVolumeClaim"], "delete"),
         Action::OrphanPods { .. } => (vec!["StatefulSet"], "delete"),
         Action::ReplacePod { .. } | Action::ReplacePods { claim: None, .. } => (vec!["Pod"], "delete"),

@@ -10,6 +10,7 @@ use crate::connect::commands::Commands;
 use crate::judge::change::differences::change_of;
 use crate::observe::inventory::is_same;
 use crate::observe::revision::application::Applied;
+use crate::observe::revision::way_back::WayBack;
 use crate::observe::revision::{Journal, Revision, last_success};
 
 /// The state that a revert leads to.
@@ -35,10 +36,27 @@ pub(crate) struct Attempt<'a> {
     pub(crate) earlier: &'a [Revision],
 }
 
-impl Attempt<'_> {
+impl<'a> Attempt<'a> {
+    fn history(self) -> WayBack<'a> {
+        WayBack::read(self.earlier.iter().chain([self.revision]))
+    }
+
+    /// Returns the end of a sentence that says to repeat the command. Without its number, a rollback may choose another revision.
+    pub(crate) fn repetition(self, commands: &Commands) -> String {
+        match self.journal.rollback_to {
+            Some(number) => {
+                format!("run this again: {}", commands.rollback(number, self.journal.rolls_back_application))
+            }
+            None => "run the command again".to_owned(),
+        }
+    }
+
     /// Returns the state that a revert leads to. A failed install has none.
     fn fallback(self) -> Option<Fallback> {
-        let success = last_success(self.earlier);
+        // A rollback that fails returns to where it came from, although it has given that version up.
+        let working =
+            self.history().last_working_before(self.revision.number).filter(|_| self.journal.rollback_to.is_none());
+        let success = working.or(last_success(self.earlier));
         let has_never_worked = success.is_none() && self.earlier.first().is_some_and(|first| first.is_install);
         if self.journal.previous.is_empty() || has_never_worked {
             return None;
@@ -101,20 +119,30 @@ impl Attempt<'_> {
         let next = match self.way_back(commands) {
             _ if matches!(self.journal.remaining().next(), Some(Action::RunHook { .. })) => {
                 let flag = if record.forces_hooks { "replace --run-hooks by" } else { "add" };
-                format!("The same command tries again. To go on without hooks, {flag} --no-hooks")
+                let skip = format!("To go on without hooks, {flag} --no-hooks");
+                match self.journal.rollback_to {
+                    Some(_) => format!("{skip}. To try them again, {}", self.repetition(commands)),
+                    None => format!("The same command tries again. {skip}"),
+                }
             }
             Some(advice) if !is_before => advice,
-            _ => "Correct the cause, and run the command again".to_owned(),
+            _ => format!("Correct the cause, and {}", self.repetition(commands)),
         };
         format!("{state}. {next}")
     }
 
     /// Returns the advice that brings the last good application back, unless that is the applied one.
     pub(crate) fn way_back(self, commands: &Commands) -> Option<String> {
-        let applied = &self.revision.application.applied;
-        let is_other = |it: &&Revision| it.copied_from.is_none() && it.application.applied.checksum != applied.checksum;
-        let success = last_success(self.earlier).filter(is_other)?;
-        Some(format!("To go back: {}", commands.rqchart("rollback", &success.number.to_string())))
+        let (history, success) = (self.history(), last_success(self.earlier));
+        let is_other = |it: &&Revision| {
+            let is_applied = it.application.applied.checksum == self.revision.application.applied.checksum;
+            let is_wanted = Some(it.number) == self.journal.rollback_to;
+            it.copied_from.is_none() && !is_applied && !is_wanted && !history.record(it).is_given_up
+        };
+        let target = history.target().or(success).filter(is_other)?;
+        // A plain rollback to an older revision would also undo the changes of the database since then.
+        let skips_successes = success.is_some_and(|it| it.number > target.number);
+        Some(format!("To go back: {}", commands.rollback(target.number, skips_successes)))
     }
 
     /// Returns the advice for old pods that have read a password which the database no longer accepts.

@@ -1,6 +1,5 @@
 //! Finds what others have done to the application that keeps a change from taking effect.
 
-use rqchart::Manifest;
 use rqchart::internal::parts::Parts;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::ChangedField;
@@ -10,6 +9,7 @@ use super::awaited;
 use crate::judge::change::differences::change_of;
 use crate::judge::change::ids::NO_SAFE_STEPS;
 use crate::judge::change::{Obstacle, Request};
+use crate::judge::workloads::is_paused_by_others;
 
 /// Warns of paused Deployments and of objects that are being deleted. Returns an obstacle for a wait that can't end.
 pub(in crate::judge::change) fn check(request: &Request<'_>, plan: &Plan, warnings: &mut Vec<String>) -> Vec<Obstacle> {
@@ -19,14 +19,19 @@ pub(in crate::judge::change) fn check(request: &Request<'_>, plan: &Plan, warnin
         let Some(live) = facts.found.find(new) else { continue };
         let (name, fate) = (new.reference(), change_of(&plan.objects, new));
         if live.is_terminating() && fate != Some(Fate::Replaced) {
-            warnings
-                .push(format!("{name} is being deleted. Run this command again when it is gone, to create it again"));
+            let again = match desired.intent.rollback_to() {
+                Some(number) => {
+                    format!("this: {}", facts.commands.rollback(number, desired.intent.is_only_for_application()))
+                }
+                None => "this command again".to_owned(),
+            };
+            warnings.push(format!("{name} is being deleted. To create it again when it is gone, run {again}"));
         }
         let changes_pods = plan
             .objects
             .iter()
             .any(|it| it.object() == name && it.change == Fate::Changed && it.touches(ChangedField::is_in_pod));
-        if !(changes_pods && is_paused_by_others(live, new)) {
+        if !(changes_pods && is_paused_by_others(live, &new.object)) {
             continue;
         }
         if desired.intent.is_rollback() {
@@ -43,9 +48,4 @@ pub(in crate::judge::change) fn check(request: &Request<'_>, plan: &Plan, warnin
         }
     }
     obstacles
-}
-
-/// Whether a live Deployment is paused, as by `kubectl rollout pause`, although its manifest isn't.
-pub(crate) fn is_paused_by_others(live: &Manifest, manifest: &Manifest) -> bool {
-    live.is_kind("Deployment") && live.spec()["paused"] == true && manifest.spec()["paused"].is_null()
 }
