@@ -10,6 +10,7 @@ for file in $RQCHART_SHARED_VALUES; do flags+=(-f "$file"); done
 files=(-- $RQCHART_FILES)
 if [ -n "${RQCHART_FLEET:-}" ]; then files=("--fleet=$RQCHART_FLEET"); fi
 
+rm -f rqchart-codequality.json rqchart-junit.xml # a merge request can bring links with these names
 status=0
 rqchart lint "${flags[@]}" -o gitlab "${files[@]}" > rqchart-codequality.json 2> /dev/null || status=$?
 if [ "$status" -le 1 ]; then

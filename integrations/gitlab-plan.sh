@@ -15,6 +15,7 @@ read -r -d '' -a patterns <<< "$RQCHART_FILES" || true
 RQCHART_RESULTS=$(mktemp -d)
 trap 'rm -rf "$RQCHART_RESULTS"' EXIT
 export RQCHART_RESULTS SHARED_VALUES=$RQCHART_SHARED_VALUES PLAN_ARGS=$RQCHART_PLAN_ARGS
+rm -f rqchart-plan.md # a merge request can bring a link with this name
 status=0
 {
     echo "$title"

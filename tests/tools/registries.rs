@@ -108,6 +108,21 @@ fn a_pin_outlives_its_tag_and_the_registry() {
 }
 
 #[test]
+fn a_review_checks_a_new_pin_at_its_own_address() {
+    let Some((user, registry)) = User::new().zip(Registry::crane()) else { return };
+    let (digest, host) = (user.push("1.0.0", &registry.host, "--plain-http"), registry.host.clone());
+    let pin = |path: &str| user.write("db/shop.yaml", &format!("chart: oci://{host}/{path}/shop:1.0.0@{digest}\n"));
+    pin("charts");
+    user.expect("rqchart lint db/shop.yaml --debug", 0, &["GET /v2/charts/shop/manifests/"]);
+    user.expect("git init -q; git add db; git -c user.name=a -c user.email=a@example.com commit -qm a", 0, &[]);
+    pin("prod");
+    user.expect("rqchart review HEAD --fleet db", 1, &["the registry has no such digest"]);
+    drop(registry);
+    pin("charts");
+    user.expect("rqchart review HEAD --fleet db", 0, &["No cluster changes"]);
+}
+
+#[test]
 fn a_fleet_pulls_each_chart_once_through_a_proxy() {
     let Some((user, registry)) = User::new().zip(Registry::crane()) else { return };
     let proxy = Proxy::to(&registry.host);

@@ -95,6 +95,9 @@ pub(crate) struct ChartArgs {
     /// File with the logins of registries [default: Helm's, and then Docker's]
     #[arg(long, value_name = "FILE", help_heading = "Chart")]
     pub(crate) registry_config: Option<PathBuf>,
+    /// Whether this is the plugin for Argo CD. It has no flags, and pulls only from listed registries.
+    #[arg(skip)]
+    pub(crate) is_plugin: bool,
 }
 
 impl ChartArgs {

@@ -2,7 +2,7 @@
 
 pub(crate) mod allow;
 pub(crate) mod change;
-mod debug;
+pub(crate) mod debug;
 mod question;
 mod signals;
 pub(crate) mod status_text;

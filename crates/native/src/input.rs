@@ -9,6 +9,7 @@ use rqchart_core::rules::elsewhere::REMOVED_DEFAULTS;
 use rqchart_core::simulate::{self, Scenario, Simulator};
 use serde_json::Value;
 
+use crate::chart::reference;
 use crate::findings::{hide_secrets, limited, locate_all, mark_free_text, show_names, sort_by_location};
 use crate::target::Target;
 use crate::values::{self, Layer, Merged, secrets};
@@ -127,6 +128,7 @@ pub fn run(
     let with_location = |finding: Finding| if finding.location.is_some() { finding } else { locate(finding, merged) };
     findings.extend(found.filter(is_new).map(with_location));
     findings.extend(global_values::check(merged.values()).into_iter().map(|finding| locate(finding, merged)));
+    findings.extend(reference::check_empty(merged).map(|finding| locate(finding, merged)));
     unfinished_values::explain(&mut findings, merged);
     let mut findings = limited(findings);
     hide_secrets(&mut findings, merged);

@@ -7,6 +7,7 @@ pub use crate::install::connect::other_address::OtherAddress;
 pub use crate::load::{files, helmignore::HelmIgnore, named::resolve as resolve_path};
 pub use crate::objects::image::Image;
 pub use crate::plan::read::planned_sets::planned_sets;
+pub use crate::releases::pruning::pruning_notes;
 pub use crate::render::CHART_FILE;
 pub use crate::render::check::finished::reported_rules;
 pub use crate::render::check::policies::has_port;

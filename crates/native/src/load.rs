@@ -31,13 +31,23 @@ impl Chart {
     /// # Ok::<(), rqchart::Error>(())
     /// ```
     pub fn load(path: impl AsRef<Path>) -> Result<Self, Error> {
-        let path = path.as_ref();
+        Self::load_checked(path.as_ref(), &|_| Ok(()))
+    }
+
+    /// Does the same, but reads only the files and folders that pass a check.
+    ///
+    /// # Errors
+    ///
+    /// Also those of the check.
+    #[doc(hidden)] // for the program
+    pub fn load_checked(path: &Path, check: &dyn Fn(&Path) -> Result<(), Error>) -> Result<Self, Error> {
+        check(path)?;
         let metadata = fs::metadata(path).map_err(|error| files::cannot_read(path, &error))?;
         if !metadata.is_dir() {
             return archive::unpack(&files::read(path)?).map_err(|error| files::not_a_chart(path, &error));
         }
         let root = fs::canonicalize(path).map_err(|error| files::cannot_read(path, &error))?;
-        let mut folder = Folder { path, root, files: Vec::new(), unused: Vec::new(), entries: 0, data_bytes: 0 };
+        let mut folder = Folder { path, root, check, files: Vec::new(), unused: Vec::new(), entries: 0, data_bytes: 0 };
         folder.collect("")?;
         if folder.files.iter().any(|(path, text)| Self::reads_files(path, text)) {
             folder.unused.retain(|(_, reason)| *reason != Unused::Unread);
@@ -45,6 +55,7 @@ impl Chart {
         }
         let Folder { files, mut unused, .. } = folder;
         if !unused.is_empty() {
+            check(&path.join(".helmignore"))?;
             let ignored = HelmIgnore::read(path)?;
             unused.retain(|(path, _)| !ignored.contains(path));
         }
@@ -59,6 +70,7 @@ struct Folder<'a> {
     path: &'a Path,
     /// The same path without links.
     root: PathBuf,
+    check: &'a dyn Fn(&Path) -> Result<(), Error>,
     files: Vec<(String, String)>,
     unused: Vec<(String, Unused)>,
     /// How many files and folders were looked at, and the size of those below `files/`.
@@ -129,7 +141,10 @@ impl Folder<'_> {
             Ok(target) if !target.starts_with(&self.root) => {
                 files::error(format!("{} is a link that leads out of the chart's folder", entry.display()))
             }
-            Ok(target) if if is_folder { target.is_dir() } else { target.is_file() } => return Ok(Some(target)),
+            Ok(target) if if is_folder { target.is_dir() } else { target.is_file() } => match (self.check)(&entry) {
+                Ok(()) => return Ok(Some(target)),
+                Err(refusal) => refusal,
+            },
             Ok(_) => {
                 files::error(format!("{} is not a {}", entry.display(), if is_folder { "folder" } else { "file" }))
             }

@@ -102,6 +102,12 @@ impl Translation<'_> {
     fn flag(&mut self, flag: &str) {
         let (name, mut value) = split(flag);
         let own = self.command.get_arguments().find(|it| has_name(it, name)).map(|it| it.get_action().takes_values());
+        // A chart is pulled before a command reads its flags for the cluster, if it has any.
+        #[cfg(feature = "live")]
+        if flag == "--debug" && self.command.get_arguments().any(|it| has_name(it, "--plain-http")) {
+            crate::live::debug::enable();
+            return self.done.extend(own.map(|_| flag.into()));
+        }
         let row = table::find(self.name, name).filter(|_| own.is_none());
         let Some(needs_value) = own.or(row.map(|row| row.0)) else {
             return if name == "--version" { self.version(value) } else { self.done.push(flag.into()) };

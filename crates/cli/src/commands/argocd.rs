@@ -41,7 +41,7 @@ pub(crate) enum ArgocdCommand {
 }
 
 pub(crate) fn run(args: &ArgocdArgs) -> Result<Verdict, Failure> {
-    boundary::set("the repository", &[&repository()]);
+    boundary::set("the repository", &[(&repository(), boundary::Contents::Files)]);
     match args.command {
         ArgocdCommand::Generate => generate(),
         ArgocdCommand::Parameters => announce(),
@@ -134,8 +134,7 @@ fn render_folder(clusters: &Clusters<'_>) -> Result<Folder, Failure> {
     let names = files::entries(folder)?.into_iter().filter_map(|entry| entry.file_name().into_string().ok());
     let names = names.filter(|name| [".yaml", ".yml", ".json"].iter().any(|end| name.ends_with(end)));
 
-    let (mut charts, flags) = (Charts::default(), ChartArgs::default());
-    charts.needs_list_of_registries = true;
+    let (charts, flags) = (Charts::default(), ChartArgs { is_plugin: true, ..ChartArgs::default() });
     let mut result = Folder::default();
     // The namespace and name of each cluster, with its file.
     let mut known: Vec<((String, String), String)> = Vec::new();

@@ -12,6 +12,7 @@ use crate::flags::{FindingArgs, PlaceArgs, ValueArgs};
 use crate::fleet::{self, Fleet, Options};
 use crate::output;
 use crate::release::{Operation, Releases};
+use crate::render::notes;
 use crate::report::{self, Checked, Repository};
 use crate::verdict::Verdict;
 
@@ -72,12 +73,12 @@ pub(crate) fn run(args: &LintArgs) -> Result<Verdict, Failure> {
     }
     let release = names.first().copied();
     let (mut checked, mut notes) = if files.is_empty() {
-        let mut checked = check_values(args, release)?;
+        let (mut checked, mut notes) = check_values(args, release)?;
         let path = release.filter(|name| args.values.is_empty() && Path::new(name).exists());
         let path = path.filter(|name| !Path::new(name).join("Chart.yaml").exists());
         let unread = path.and_then(files::unread_values);
         let note = |name| format!("{name} was taken for the name of a release; to check its files, write {name}/");
-        let notes = path.filter(|name| unread.is_none() && Path::new(name).is_dir()).map(note).into_iter().collect();
+        notes.extend(path.filter(|name| unread.is_none() && Path::new(name).is_dir()).map(note));
         checked.findings.extend(unread);
         (vec![checked], notes)
     } else {
@@ -100,13 +101,14 @@ fn is_file(argument: &str) -> bool {
     argument == "-" || argument.contains('/') || [".yaml", ".yml", ".json"].iter().any(|end| argument.ends_with(end))
 }
 
-/// Checks the values of a single release, which come from flags.
-fn check_values(args: &LintArgs, name: Option<&str>) -> Result<Checked, Failure> {
+/// Checks the values of a single release, which come from flags. Also returns notes.
+fn check_values(args: &LintArgs, name: Option<&str>) -> Result<(Checked, Vec<String>), Failure> {
     let releases = Releases::read(&args.place, &args.values)?;
     let release = releases.single(name)?;
-    let mut findings = release.run(Operation::Lint)?.findings;
+    let rendered = release.run(Operation::Lint)?;
+    let (notes, mut findings) = (notes::find(&rendered), rendered.findings);
     findings.extend(name.filter(|_| !release.names_chart()).and_then(files::unread_chart));
-    Ok(Checked { file: args.values.files.last().cloned(), findings })
+    Ok((Checked { file: args.values.files.last().cloned(), findings }, notes))
 }
 
 fn print(args: &LintArgs, checked: &[Checked], are_files: bool) -> Result<(), Failure> {

@@ -100,7 +100,7 @@ pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
     let version = kube_version(args)?;
     let mut plan =
         report::while_working("Comparing the objects", || plan::plan_with(&old, &new, version, options, sources));
-    plan.chart = chart;
+    plan.set_chart(chart);
     if args.findings.show_values {
         plan.objects.iter_mut().flat_map(|object| &mut object.fields).for_each(|field| field.masked = None);
     }

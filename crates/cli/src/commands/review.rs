@@ -10,6 +10,7 @@ use rqchart_core::plan::PlanVerdict;
 
 use crate::failure::Failure;
 use crate::flags::{ContextArgs, FindingArgs, PlaceArgs, ValueArgs};
+use crate::input::boundary;
 use crate::render::parallel;
 use crate::report::{self, Checked};
 use crate::review::change::{Change, Planner, ReviewVerdict};
@@ -94,9 +95,14 @@ pub(crate) fn run(args: &ReviewArgs) -> Result<Verdict, Failure> {
     print_problems(&changes);
 
     let skipped = checkout.skipped().into_iter().map(Assumption::Skipped);
+    let overrides_charts = inputs.new.charts.has_overridden();
     let mut review = Review::new(changes, pairs.len(), inputs.into_assumptions().chain(skipped).collect());
+    review.overrides_charts = overrides_charts;
     review.is_behind = checkout.is_ahead();
-    let write = |path: &PathBuf, text| fs::write(path, text).map_err(|error| Failure::io("write", path, &error));
+    let write = |path: &PathBuf, text| {
+        boundary::check_report(path)?;
+        fs::write(path, text).map_err(|error| Failure::io("write", path, &error))
+    };
     args.comment_file.iter().try_for_each(|path| write(path, review.comment()))?;
     args.verdict_file.iter().try_for_each(|path| write(path, review.verdict().id() + "\n"))?;
     output::print(&review.markdown())?;

@@ -1,7 +1,9 @@
 //! Renders the releases of a fleet on all processors.
 
-use rqchart::Rendered;
+use std::collections::BTreeSet;
+
 use rqchart::uploads::{Destinations, Upload};
+use rqchart::{Rendered, Target};
 use rqchart_core::diagnostic::Finding;
 
 use super::report::Report;
@@ -10,13 +12,14 @@ use crate::failure::Failure;
 use crate::flags::{FindingArgs, PlaceArgs, ValueArgs};
 use crate::input::files;
 use crate::release::{Operation, OwnParts, Releases};
-use crate::render::hooks;
 use crate::render::parallel::in_order;
+use crate::render::{hooks, notes};
 use crate::report::Progress;
 use crate::verdict::Verdict;
 
 /// After so many files that can't be read or written, the others are not tried.
 const MAX_FAILURES: usize = 10;
+const FAILS: &str = " can't be rendered: ";
 
 /// The arguments that apply to all releases.
 pub(crate) struct Options<'a> {
@@ -29,7 +32,15 @@ pub(crate) struct Options<'a> {
 /// Returns the findings about all releases.
 pub(crate) fn lint<'a>(fleet: &Fleet, options: &Options<'a>) -> Result<Report<'a>, Failure> {
     let releases = Releases::read(options.place, options.values)?;
-    fleet.run(Operation::Lint, &releases, options, |_, _, _| Ok(()), Ok)
+    let mut all = BTreeSet::new();
+    let collect = |notes| {
+        all.extend(notes);
+        Ok(())
+    };
+    let mut report =
+        fleet.run(Operation::Lint, &releases, options, |_, _, rendered| Ok(notes::find(&rendered)), collect)?;
+    report.notes = all;
+    Ok(report)
 }
 
 impl Fleet {
@@ -43,13 +54,17 @@ impl Fleet {
         finish: impl Fn(&ReleaseFile, &str, Rendered) -> Result<T, Failure> + Sync,
         mut collect: impl FnMut(T) -> Result<(), Failure>,
     ) -> Result<Report<'a>, Failure> {
+        // A wrong flag is no mistake of a release.
+        let PlaceArgs { kube_version, api_versions, .. } = options.place.clone();
+        Target { kube_version, api_versions, ..Target::default() }.versions().map_err(|it| Failure::findings(&it))?;
         let mut report = Report::new(options.findings);
         let mut clashes = self.clashes(options.place.namespace.as_deref()).into_iter().peekable();
         let progress = Progress::new("releases");
         let (mut done, all) = (0, self.releases.len());
         let work = |index: usize| {
             let release = &self.releases[index];
-            let (mut rendered, uploads, chart) = release.run(operation, releases)?;
+            let (mut rendered, uploads, chart) =
+                release.run(operation, releases).map_err(|failure| release.explain(failure))?;
             if options.no_hooks {
                 hooks::leave_out(&mut rendered.documents);
             }
@@ -79,12 +94,20 @@ impl Fleet {
             return Ok(report);
         }
         report.print("");
-        failures.dedup(); // a broken chart or an interruption gives the same for each release
+        // A broken chart or an interruption gives the same cause for each release.
+        let cause = |text: &str| text.split_once(FAILS).map_or(text, |(_, cause)| cause).to_owned();
+        failures.dedup_by_key(|text| cause(text));
         Err(Failure::list(&failures))
     }
 }
 
 impl ReleaseFile {
+    /// Adds the release's name to a failure that lacks it.
+    fn explain(&self, failure: Failure) -> Failure {
+        let text = failure.to_string();
+        if text.contains(&self.file) { failure } else { Failure::new(format!("{}{FAILS}{text}", self.file)) }
+    }
+
     /// Returns the result, the places of the release's uploads, and the name of its chart.
     fn run(&self, operation: Operation, releases: &Releases<'_>) -> Result<(Rendered, Vec<Upload>, String), Failure> {
         let own_file = (self.file.clone(), files::read(&self.file)?);

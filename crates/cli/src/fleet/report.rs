@@ -20,11 +20,12 @@ pub(crate) struct Report<'a> {
     allowed: Vec<Finding>,
     /// How many releases have errors.
     failed: usize,
+    pub(super) notes: BTreeSet<String>,
 }
 
 impl<'a> Report<'a> {
     pub(super) fn new(args: &'a FindingArgs) -> Self {
-        Self { args, checked: Vec::new(), allowed: Vec::new(), failed: 0 }
+        Self { args, checked: Vec::new(), allowed: Vec::new(), failed: 0, notes: BTreeSet::new() }
     }
 
     /// Adds the findings about a release.
@@ -71,7 +72,8 @@ impl<'a> Report<'a> {
 
     /// Prints how many of the releases have errors, and which flags had no effect.
     pub(crate) fn print_notes(&self, consequence: &str) {
-        self.args.notes(&self.allowed.iter().collect::<Vec<_>>()).iter().for_each(|note| report::note(note));
+        let unneeded = self.args.notes(&self.allowed.iter().collect::<Vec<_>>());
+        self.notes.iter().chain(&unneeded).for_each(|note| report::note(note));
         if self.failed > 0 {
             let problem = if self.args.strict { "errors or warnings" } else { "errors" };
             let releases = self.checked.len();

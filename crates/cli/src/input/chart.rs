@@ -4,7 +4,9 @@ use std::path::Path;
 
 use rqchart::Chart;
 use rqchart::chart::{ChartReference, OciReference};
+use rqchart::internal::files;
 
+use super::boundary;
 use crate::failure::Failure;
 use crate::flags::ChartArgs;
 
@@ -32,9 +34,10 @@ pub(crate) fn load(args: &ChartArgs) -> Result<Chart, Failure> {
     Ok(read(&parse(path)?, args)?.0)
 }
 
-/// Whether an argument is a URL, and not a path.
+/// Whether an argument is a URL, and not a path. One with a login counts also without its scheme, so that no error repeats it.
 pub(crate) fn is_address(argument: &Path) -> bool {
-    argument.to_string_lossy().contains("://") && !argument.exists()
+    let text = argument.to_string_lossy();
+    (text.contains("://") || text.contains('@') && text.parse::<ChartReference>().is_err()) && !argument.exists()
 }
 
 /// Parses an argument that names a chart.
@@ -49,7 +52,7 @@ pub(crate) fn parse(argument: &Path) -> Result<ChartReference, Failure> {
 pub(crate) fn read(reference: &ChartReference, args: &ChartArgs) -> Result<(Chart, ChartReference), LoadError> {
     match reference {
         ChartReference::Path(path) => {
-            Ok((Chart::load(path).map_err(|error| LoadError::Mistake(error.to_string()))?, reference.clone()))
+            Ok((load_path(path).map_err(|error| LoadError::Mistake(error.to_string()))?, reference.clone()))
         }
         ChartReference::Registry(address) => pull(address, args),
         _ => unreachable!("the CLI and the library have the same version"),
@@ -58,15 +61,42 @@ pub(crate) fn read(reference: &ChartReference, args: &ChartArgs) -> Result<(Char
 
 #[cfg(feature = "live")]
 fn pull(address: &OciReference, args: &ChartArgs) -> Result<(Chart, ChartReference), LoadError> {
+    let pulled = ask_registry(registries(args)?.pull(address))?;
+    Ok((pulled.chart, ChartReference::Registry(pulled.reference)))
+}
+
+/// Fails unless the registry itself has the chart of an address.
+#[cfg(feature = "live")]
+pub(crate) fn check_pin(address: &OciReference, args: &ChartArgs) -> Result<(), LoadError> {
+    ask_registry(registries(args)?.pull_without_cache(address)).map(drop)
+}
+
+#[cfg(feature = "live")]
+fn registries(args: &ChartArgs) -> Result<rqchart_live::Registries, LoadError> {
+    args.ca_file
+        .iter()
+        .chain(&args.registry_config)
+        .try_for_each(|file| boundary::check(file))
+        .map_err(LoadError::Failure)?;
     let mut registries = rqchart_live::Registries::default();
     registries.plain_http = args.plain_http;
     registries.ca_file.clone_from(&args.ca_file);
     registries.config_file.clone_from(&args.registry_config);
-    match crate::runtime::block_on(registries.pull(address)).map_err(LoadError::Failure)? {
-        Ok(pulled) => Ok((pulled.chart, ChartReference::Registry(pulled.reference))),
-        Err(error) if error.kind() == rqchart_live::ErrorKind::Refused => Err(LoadError::Mistake(error.to_string())),
-        Err(error) => Err(LoadError::Failure(Failure::new(error.to_string()))),
-    }
+    registries.is_plugin = args.is_plugin;
+    Ok(registries)
+}
+
+#[cfg(feature = "live")]
+fn ask_registry<T>(request: impl Future<Output = Result<T, rqchart_live::Error>>) -> Result<T, LoadError> {
+    crate::runtime::block_on(request).map_err(LoadError::Failure)?.map_err(|error| match error.kind() {
+        rqchart_live::ErrorKind::Refused => LoadError::Mistake(error.to_string()),
+        _ => LoadError::Failure(Failure::new(error.to_string())),
+    })
+}
+
+#[cfg(not(feature = "live"))]
+pub(crate) fn check_pin(address: &OciReference, args: &ChartArgs) -> Result<(), LoadError> {
+    pull(address, args).map(drop)
 }
 
 #[cfg(not(feature = "live"))]
@@ -75,6 +105,12 @@ fn pull(address: &OciReference, _: &ChartArgs) -> Result<(Chart, ChartReference)
         "this rqchart was built without its default features, so it can't pull {address}. Install the whole program, or name the \
          archive that `helm pull` downloads"
     ))))
+}
+
+/// Reads a folder or an archive within the [`boundary`].
+pub(crate) fn load_path(path: &Path) -> Result<Chart, rqchart::Error> {
+    let check = |path: &Path| boundary::check(path).map_err(|failure| files::error(failure.to_string()));
+    Chart::load_checked(path, &check)
 }
 
 pub(crate) fn unpack(path: &Path, bytes: &[u8]) -> Result<Chart, Failure> {

@@ -1,6 +1,5 @@
 //! What a file or a folder contains: values, a chart or manifests. The type is detected from the content.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use rqchart::{Chart, export, objects};
@@ -62,11 +61,11 @@ impl Content {
 
     fn read_folder(path: &Path) -> Result<Self, Failure> {
         let is_exported = |text: String| export::helm::exported_release(&text).is_some();
-        if fs::read_to_string(path.join("Chart.yaml")).is_ok_and(is_exported) {
+        if files::read_text(&path.join("Chart.yaml").to_string_lossy()).is_ok_and(is_exported) {
             return Self::read_folder(&path.join("manifests"));
         }
         if path.join("Chart.yaml").is_file() {
-            return Ok(Self::Chart(path.to_owned(), Box::new(Chart::load(path)?)));
+            return Ok(Self::Chart(path.to_owned(), Box::new(chart::load_path(path)?)));
         }
         let mut files = Vec::new();
         collect_manifests(path, &mut files)?;

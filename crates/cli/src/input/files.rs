@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use rqchart::internal::files;
 use rqchart_core::settings::ServiceName;
 
-use super::boundary;
+use super::{boundary, chart};
 use crate::failure::Failure;
 
 /// Reads a file, or standard input for `-`. UTF-16 text, as Windows programs save it, becomes UTF-8.
@@ -31,12 +31,16 @@ fn read_bytes(name: &str) -> Result<Vec<u8>, Failure> {
             "rqchart downloads no files: use `curl -fsS {url} | rqchart` with - for the file"
         )));
     }
-    boundary::check_link(Path::new(name))?;
+    if name.contains('@') && chart::is_address(Path::new(name)) {
+        chart::parse(Path::new(name))?; // its error doesn't repeat a login
+    }
+    boundary::check(Path::new(name))?;
     Ok(files::read(Path::new(name))?)
 }
 
 /// Returns the entries of a folder, ordered by name.
 pub(crate) fn entries(dir: &Path) -> Result<Vec<fs::DirEntry>, Failure> {
+    boundary::check(dir)?;
     Ok(files::entries(dir)?)
 }
 

@@ -8,7 +8,7 @@ use rqchart_live::Timestamp;
 use tracing::field::Field;
 use tracing::{Event, Metadata, Subscriber, span};
 
-pub(super) fn enable() {
+pub(crate) fn enable() {
     _ = tracing::subscriber::set_global_default(Printer); // fails only the second time
 }
 

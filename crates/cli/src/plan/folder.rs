@@ -1,17 +1,22 @@
 //! Refuses to plan a folder from which tools would apply something other than the files that were read.
 
 use std::collections::BTreeSet;
-use std::fs;
-use std::path::Path;
+use std::fs::DirEntry;
+use std::path::{Path, PathBuf};
 
 use rqchart_core::plan::quoted;
 
 use crate::failure::Failure;
 use crate::input::content::is_manifest_name;
+use crate::input::{boundary, files};
 use crate::output::kustomization::Kustomization;
 
 /// Checks a folder and those below it. `files` are the manifests that were read.
 pub(crate) fn check(folder: &Path, files: &BTreeSet<&Path>) -> Result<(), Failure> {
+    let entries = files::entries(folder)?;
+    let is_kustomization =
+        |path: &PathBuf| path.file_stem().is_some_and(|name| name.eq_ignore_ascii_case("kustomization"));
+    entries.iter().map(DirEntry::path).filter(is_kustomization).try_for_each(|path| boundary::check(&path))?;
     let below = files.range(folder..).map_while(|file| file.strip_prefix(folder).ok());
     if Kustomization::read(folder).is_some_and(|kustomization| !kustomization.only_lists(below)) {
         let name = quoted(&folder.display().to_string());
@@ -20,8 +25,7 @@ pub(crate) fn check(folder: &Path, files: &BTreeSet<&Path>) -> Result<(), Failur
         )));
     }
     let failed = |error| Failure::io("read", folder, &error);
-    for entry in fs::read_dir(folder).map_err(failed)? {
-        let entry = entry.map_err(failed)?;
+    for entry in entries {
         let (path, file_type) = (entry.path(), entry.file_type().map_err(failed)?);
         if file_type.is_dir() {
             check(&path, files)?;

@@ -262,7 +262,7 @@ pub(crate) fn template_command(release: &ReleaseArgs, values: &ValueArgs, search
         return Source::Unknown;
     }
     let mut words = Vec::from_iter(release.name.clone());
-    let ChartArgs { path, plain_http, ca_file, registry_config } = chart;
+    let ChartArgs { path, plain_http, ca_file, registry_config, is_plugin: _ } = chart;
     let [chart, ca_file, registry_config] =
         [path, ca_file, registry_config].map(|path| path.as_ref().map(|path| path.display().to_string()));
     words.extend(plain_http.then(|| "--plain-http".to_owned()));

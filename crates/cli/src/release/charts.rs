@@ -5,7 +5,7 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 
-use rqchart::chart::{ChartReference, NamedChart};
+use rqchart::chart::{ChartReference, NamedChart, OciReference};
 use rqchart::internal::resolve_path;
 use rqchart::{Chart, Finding, Renderer};
 
@@ -47,13 +47,36 @@ pub(crate) struct Charts {
     loaded: Arc<Mutex<BTreeMap<ChartReference, Slot>>>,
     /// The charts about which a note has said that the flag overrides them.
     overridden: Arc<Mutex<BTreeSet<ChartReference>>>,
-    /// Whether values may name only registries that are listed, also if there is no list.
-    pub(crate) needs_list_of_registries: bool,
+    /// The answer of the registry about each pin that was checked.
+    checked: Arc<Mutex<BTreeMap<OciReference, Result<(), Failure>>>>,
+    /// The pins that values have named.
+    pins: Arc<Mutex<BTreeSet<OciReference>>>,
     /// Set for the old side of a review.
     pub(crate) redirect: Option<Redirect>,
 }
 
 impl Charts {
+    /// Returns a clone whose [`pins`](Self::pins) are those of one release.
+    pub(crate) fn for_one_release(&self) -> Self {
+        Self { pins: Arc::default(), ..self.clone() }
+    }
+
+    /// Returns the addresses with a digest that values have named.
+    pub(crate) fn pins(&self) -> BTreeSet<OciReference> {
+        self.pins.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// Fails unless the registry has a pinned chart at its address. The cache may have it from another one.
+    pub(crate) fn check_pin(&self, pin: &OciReference, args: &ChartArgs) -> Result<(), Failure> {
+        let mut checked = self.checked.lock().unwrap_or_else(PoisonError::into_inner);
+        checked.entry(pin.clone()).or_insert_with(|| Ok(chart::check_pin(pin, args)?)).clone()
+    }
+
+    /// Whether `--chart` has overridden the key `chart` of some values.
+    pub(crate) fn has_overridden(&self) -> bool {
+        !self.overridden.lock().unwrap_or_else(PoisonError::into_inner).is_empty()
+    }
+
     /// Returns the chart of `--chart`, or the built-in one.
     pub(crate) fn flagged(&self, args: &ChartArgs) -> Result<LoadedChart, Failure> {
         let Some(path) = &args.path else { return Ok(LoadedChart::built_in()) };
@@ -75,8 +98,15 @@ impl Charts {
             }
             return self.flagged(args).map(Ok);
         }
-        match self.locate(&named.reference, file).and_then(|reference| self.load(&reference, args)) {
-            Ok(chart) => Ok(Ok(chart)),
+        match self.locate(&named.reference, file, args).and_then(|reference| self.load(&reference, args)) {
+            Ok(chart) => {
+                if let ChartReference::Registry(address) = &named.reference
+                    && address.digest().is_some()
+                {
+                    self.pins.lock().unwrap_or_else(PoisonError::into_inner).insert(address.clone());
+                }
+                Ok(Ok(chart))
+            }
             Err(LoadError::Mistake(text)) => {
                 let (message, hint) =
                     text.split_once('\n').map_or((&*text, None), |(message, hint)| (message, Some(hint)));
@@ -94,9 +124,9 @@ impl Charts {
     }
 
     /// Returns the reference that is the same for all files that name a chart, if these files may name it.
-    fn locate(&self, reference: &ChartReference, file: &Path) -> Result<ChartReference, LoadError> {
+    fn locate(&self, reference: &ChartReference, file: &Path, args: &ChartArgs) -> Result<ChartReference, LoadError> {
         if let ChartReference::Registry(address) = reference {
-            boundary::check_registry(address, self.needs_list_of_registries).map_err(LoadError::Mistake)?;
+            boundary::check_registry(address, args.is_plugin).map_err(LoadError::Mistake)?;
         }
         let ChartReference::Path(written) = reference else { return Ok(reference.clone()) };
         let mut path = resolve_path(written, file);

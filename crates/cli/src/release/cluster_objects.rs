@@ -40,7 +40,7 @@ pub(crate) fn loader<'a>(
 
 /// Returns the charts for a tool that passes objects on standard input. Nothing says which files these come from.
 pub(crate) fn charts_in_working_directory() -> Charts {
-    boundary::set("the working directory", &[Path::new(".")]);
+    boundary::set("the working directory", &[(Path::new("."), boundary::Contents::Files)]);
     Charts::default()
 }
 

@@ -129,7 +129,7 @@ impl Planner<'_> {
             }
         }
         let mut plan = self.compare(old_objects, new.as_ref());
-        plan.chart = new.as_ref().and_then(|new| new.chart_change(old.as_ref()));
+        plan.set_chart(new.as_ref().and_then(|new| new.chart_change(old.as_ref())));
         if new.is_none() && pair.old.as_ref().is_some_and(|old| old.id.is_some()) {
             plan.verdict = PlanVerdict::Dangerous; // also where the planner doesn't recognize the voters
         }
@@ -146,9 +146,14 @@ impl Planner<'_> {
             old.check_content("the old file", Some(new)).map_err(failed(OLD))?;
         }
         let running = old.iter().chain(&new).find_map(Side::release);
-        let new = pair.new.as_ref().zip(new).map(|(it, side)| it.render(side, new_inputs, running.clone()));
-        let old = pair.old.as_ref().zip(old).map(|(it, side)| it.render(side, old_inputs, running));
+        let [old_charts, new_charts] = [old_inputs, new_inputs].map(|inputs| inputs.charts.for_one_release());
+        let new =
+            pair.new.as_ref().zip(new).map(|(it, side)| it.render(side, (new_inputs, &new_charts), running.clone()));
+        let old = pair.old.as_ref().zip(old).map(|(it, side)| it.render(side, (old_inputs, &old_charts), running));
         let new = new.transpose().map_err(failed(NEW))?;
+        for pin in new_charts.pins().difference(&old_charts.pins()) {
+            new_charts.check_pin(pin, &new_inputs.place.chart).map_err(failed(NEW))?;
+        }
         Ok([old.transpose().map_err(failed(OLD))?, new])
     }
 

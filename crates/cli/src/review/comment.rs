@@ -26,12 +26,14 @@ pub(crate) struct Review {
     assumptions: BTreeSet<Assumption>,
     /// Whether the old side has commits that the new one lacks.
     pub(crate) is_behind: bool,
+    /// Whether `--chart` has overridden the key `chart` of a release.
+    pub(crate) overrides_charts: bool,
 }
 
 impl Review {
     pub(crate) fn new(mut changes: Vec<Change>, releases: usize, assumptions: BTreeSet<Assumption>) -> Self {
         changes.sort_by_key(|change| Reverse(change.verdict()));
-        Self { changes, releases, assumptions, is_behind: false }
+        Self { changes, releases, assumptions, is_behind: false, overrides_charts: false }
     }
 
     pub(crate) fn verdict(&self) -> ReviewVerdict {
@@ -78,6 +80,12 @@ impl Review {
             text.push_str(
                 "\n**This branch is behind the old side**, so the later changes of that side appear here as undone. To compare with the \
                  merge base, add three dots to the commit, as in `main...`.\n",
+            );
+        }
+        if self.overrides_charts {
+            text.push_str(
+                "\n**`--chart` overrides the key `chart` in the values**, so a change of that key isn't compared. To compare it, remove \
+                 the flag.\n",
             );
         }
         for assumption in self.assumptions.iter().take(MAX_ASSUMPTIONS) {

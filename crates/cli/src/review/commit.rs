@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use super::git::{self, git, run};
 use super::patterns::Selection;
 use crate::failure::Failure;
-use crate::input::boundary;
+use crate::input::boundary::{self, Contents};
 use crate::input::files::relative_path;
 
 /// A checkout of the commit that the work tree is compared with.
@@ -77,7 +77,7 @@ impl Checkout {
         checkout.list_files(Path::new(""), &checkout.base.id.clone())?;
         let folder = checkout.folder();
         fs::create_dir_all(&folder).map_err(|error| Failure::io("create", &folder, &error))?;
-        boundary::set("the repository", &[&checkout.root, &checkout.top()]);
+        boundary::set("the repository", &[(&checkout.root, Contents::WorkTree), (&checkout.top(), Contents::Commit)]);
         Ok(checkout)
     }
 

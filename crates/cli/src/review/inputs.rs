@@ -22,7 +22,7 @@ pub(crate) struct Inputs {
     pub(super) shared: Vec<PathBuf>,
     pub(super) values: ValueArgs,
     pub(super) place: PlaceArgs,
-    pub(super) charts: Charts,
+    pub(crate) charts: Charts,
 }
 
 /// An input for which the old side rests on an assumption. The comment states it.

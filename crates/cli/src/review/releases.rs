@@ -15,6 +15,7 @@ use crate::fleet::{self, Fleet};
 use crate::input::content::Content;
 use crate::input::files;
 use crate::plan::side::{Objects, ReleaseChoice, ReleaseName, Side};
+use crate::release::charts::Charts;
 
 /// A values file, or finished manifests.
 #[derive(Default)]
@@ -130,9 +131,14 @@ impl Release {
     }
 
     /// Renders what [`Self::read`] has returned. `running` is the release of the side that consists of manifests, if one does.
-    pub(super) fn render(&self, side: Side, inputs: &Inputs, running: Option<ReleaseName>) -> Result<Objects, Failure> {
+    pub(super) fn render(
+        &self,
+        side: Side,
+        (inputs, charts): (&Inputs, &Charts),
+        running: Option<ReleaseName>,
+    ) -> Result<Objects, Failure> {
         let secrets = rqchart::internal::SecretSearch::Wide;
-        let (place, charts) = (inputs.place.clone(), inputs.charts.clone());
+        let (place, charts) = (inputs.place.clone(), charts.clone());
         let mut choice = ReleaseChoice { name: self.name.clone(), place, charts, secrets };
         choice.complete(if self.fleet.is_some() { self.id.clone() } else { running });
         let mut flags = inputs.values.clone();

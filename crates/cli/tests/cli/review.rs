@@ -1,6 +1,8 @@
 //! `rqchart review`: all releases of a commit, compared with those of the work tree.
 
 mod generated;
+mod links;
+mod pruning;
 
 use crate::workdir::Workdir;
 

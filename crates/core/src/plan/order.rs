@@ -4,6 +4,7 @@ mod added_restarts;
 pub(crate) mod application;
 mod apply;
 mod backup;
+mod dropped_chart;
 mod gitops;
 pub(crate) mod handover;
 mod late_deletions;

@@ -368,7 +368,7 @@ pub mod elsewhere {
         UNREAD_CHART "unread-chart" [UnusedValue]
             "`lint` has taken the folder of a chart for the name of a release, and has checked the built-in chart."
         CHART_REFERENCE "chart-reference" [InvalidValue]
-            "The key `chart` names no chart that can be loaded, or stands where it isn't allowed."
+            "The key `chart` is empty, names no chart that can be loaded, or stands where it isn't allowed."
         GLOBAL_VALUES "global-values" [UnusedValue]
             "A key below `global`, such as `imageRegistry`, has an effect in other charts, but not in this one."
         HELM_TEMPLATE "helm-template" [InvalidValue]

@@ -2,10 +2,12 @@
 //!
 //! `session` logs in and makes the requests, `http` sends them, and `cache` keeps what has been verified.
 
+mod advice;
 mod cache;
 mod challenge;
 mod http;
 mod login;
+mod reason;
 mod session;
 #[cfg(test)]
 mod tests;
@@ -40,6 +42,9 @@ pub struct Registries {
     pub ca_file: Option<PathBuf>,
     /// The file with Helm's logins, if it isn't in the usual place.
     pub config_file: Option<PathBuf>,
+    /// Whether advice is for the plugin of Argo CD, which has variables but no flags.
+    #[doc(hidden)] // for the CLI
+    pub is_plugin: bool,
 }
 
 /// A chart from a registry.
@@ -57,6 +62,9 @@ pub struct PulledChart {
 struct Manifest {
     #[serde(default)]
     layers: Vec<Layer>,
+    /// An image index has these instead.
+    #[serde(default)]
+    manifests: Vec<Layer>,
 }
 
 #[derive(Deserialize)]
@@ -105,6 +113,15 @@ impl Registries {
         self.pull_into(&Cache::of_user(), reference).await
     }
 
+    /// Does the same without the cache, which may have a digest from another address.
+    ///
+    /// # Errors
+    /// As for that function.
+    #[doc(hidden)] // for the CLI
+    pub async fn pull_without_cache(&self, reference: &OciReference) -> Result<PulledChart> {
+        self.pull_into(&Cache(None), reference).await
+    }
+
     async fn pull_into(&self, cache: &Cache, reference: &OciReference) -> Result<PulledChart> {
         let mut session = Session::new(self, reference);
         let result = tokio::time::timeout(MAX_TIME, Box::pin(pull(&mut session, cache, reference))).await;
@@ -125,7 +142,8 @@ async fn pull(session: &mut Session<'_>, cache: &Cache, reference: &OciReference
     };
     let chart = archive::unpack(&bytes).map_err(|error| Error::refused(error.to_string()))?;
     let version = &chart.info().version;
-    if let Some(wanted) = reference.version().filter(|wanted| *wanted != version.replace('_', "+")) {
+    let normalized = |version: &str| version.trim_start_matches('v').replace('_', "+");
+    if let Some(wanted) = reference.version().filter(|wanted| normalized(wanted) != normalized(version)) {
         let problem = format!("its Chart.yaml has the version {version}, not {wanted}");
         let advice =
             if reference.digest().is_some() { "Change the version and the digest together" } else { "Push it again" };
@@ -178,6 +196,15 @@ fn verified(bytes: Vec<u8>, digest: Option<&str>, subject: &str) -> Result<Vec<u
 fn chart_layer(manifest: &[u8]) -> Result<String> {
     let manifest: Manifest =
         serde_json::from_slice(manifest).map_err(|_| Error::failed("the server's answer isn't that of a registry"))?;
+    let digests = manifest.manifests.iter().map(|it| it.digest.as_str()).filter(|it| OciReference::is_digest(it));
+    let digests: Vec<_> = digests.take(MAX_LISTED).collect();
+    if !digests.is_empty() {
+        let advice = format!(
+            "Pin the chart in it, with @ and its digest after the version. The index has: {}",
+            digests.join(", ")
+        );
+        return Err(Error::refused("it is an image index, not a chart of `helm push`").and(&advice));
+    }
     let layer = manifest.layers.into_iter().find(|layer| CHART_LAYERS.contains(&layer.media_type.as_str()));
     let layer =
         layer.ok_or_else(|| Error::refused("it is an image or another artifact, not a chart of `helm push`"))?;

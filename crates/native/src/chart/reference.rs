@@ -42,6 +42,10 @@ impl ChartReference {
     fn parse(text: &str) -> Result<Self, Box<Finding>> {
         let result = match text.split_once("://") {
             _ if text.trim().is_empty() => Err(("the chart's name is empty", EXAMPLES)),
+            None if has_login(text) => Err((
+                "the address has a login, and lacks oci://",
+                "write oci://HOST/PATH:VERSION, and run `helm registry login HOST`",
+            )),
             None => Ok(Self::Path(text.into())),
             Some(("oci", _)) if has_login(text) => {
                 Err(("the address has a login", "remove it, and run `helm registry login HOST`"))
@@ -149,6 +153,24 @@ pub(crate) fn mistake(message: &str, hint: &str) -> Finding {
     NamedChart::mistake(message, Some(hint))
 }
 
+/// Warns of a key without a value, which a failed substitution or an edit may have left.
+pub(crate) fn check_empty(values: &Merged<'_>) -> Option<Finding> {
+    values.values().get(CHART_KEY).filter(|value| value.is_null())?;
+    let at = values.locate_key(POINTER)?;
+    let (_, text) = values.texts().find(|(name, _)| *name == at.source)?;
+    let mut rest = text.lines().skip(at.line.saturating_sub(1));
+    let (_, value) = rest.next()?.split_once(CHART_KEY)?.1.split_once(':')?;
+    let mut lines = [value].into_iter().chain(rest).map(str::trim);
+    let next = lines.find(|line| !line.is_empty() && !line.starts_with('#')).unwrap_or_default();
+    let is_explicit = ["null", "Null", "NULL", "~"].iter().any(|word| next.starts_with(word));
+    let warning = Diagnostic::warning(
+        Code::InvalidValue,
+        POINTER,
+        "the key has no value, so the release gets the built-in chart",
+    );
+    (!is_explicit).then(|| Finding::from(warning.with_hint(EXAMPLES)).with_rule(&CHART_REFERENCE))
+}
+
 /// Checks the value of the key for a renderer. A chart that the caller has loaded overrides it, as `--chart` does.
 pub(crate) fn check(value: &Value, is_built_in: bool) -> Option<Finding> {
     match ChartReference::read(value) {
@@ -199,6 +221,7 @@ mod tests {
             ("oci://host/shop:1.0.0@sha256:abc", "digest is invalid"),
             ("oci://ci:hunter22@host/shop:1.0.0", "has a login"),
             ("oci://ci:a/hunter22@host/shop:1.0.0", "has a login"),
+            ("ci:hunter22@host/shop:1.0.0", "lacks oci://"),
             ("https://ci:hunter22@host/shop.tgz", "only from OCI registries"),
         ] {
             let message = text.parse::<ChartReference>().unwrap_err().to_string();

@@ -9,6 +9,7 @@ mod hazards;
 mod left_claims;
 mod lint;
 mod moves;
+mod pruning;
 pub(super) mod releases;
 mod shared_backups;
 
@@ -48,6 +49,7 @@ pub(super) fn run(mut changes: Changes<'_>) -> Judgement<'_> {
     concerns.extend(changes.objects.iter().filter_map(job_runs));
     concerns.extend(changes.objects.iter().filter_map(unknown_strategy));
     concerns.extend(application::concerns(&changes));
+    concerns.extend(pruning::concerns(&changes));
     concerns.extend(changes.only_labelled.iter().map(|object| (*object, stays(object))));
     releases::split(changes, concerns)
 }

@@ -223,7 +223,10 @@ pub(crate) fn contains_secret(text: &str) -> bool {
 /// Whether the address of a chart has a user or a token before its host. The `@` before a digest doesn't count.
 pub(crate) fn has_login(address: &str) -> bool {
     let is_before_host = |rest: &str| !rest.starts_with("sha") || rest.contains('/');
-    address.contains("://") && address.split('@').skip(1).any(is_before_host)
+    // A path can have an `@`, too. One letter before the colon is a drive.
+    let has_password =
+        address.split_once(':').is_some_and(|(user, rest)| user.len() > 1 && !user.contains('/') && rest.contains('@'));
+    (address.contains("://") || has_password) && address.split('@').skip(1).any(is_before_host)
 }
 
 fn has_plain_secret(text: &str) -> bool {

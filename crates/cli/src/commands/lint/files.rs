@@ -1,10 +1,10 @@
 //! `rqchart lint FILE…`: each file is a cluster, or a set of finished manifests.
 
 use std::collections::BTreeSet;
-use std::fs;
 use std::path::Path;
 
 use rqchart::check::{Finished, check_files};
+use rqchart::internal::pruning_notes;
 use rqchart::uploads::Destinations;
 use rqchart::{Target, objects};
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
@@ -14,10 +14,10 @@ use rqchart_core::rules::elsewhere::{UNREAD_CHART, UNREAD_VALUES};
 use super::LintArgs;
 use crate::failure::Failure;
 use crate::input::content::Content;
-use crate::input::files::{display_name, release_name};
+use crate::input::files::{self, display_name, release_name};
 use crate::release::cluster_objects::ClusterObjects;
 use crate::release::{Operation, OwnParts, Releases};
-use crate::render::parallel;
+use crate::render::{self, parallel};
 use crate::report::{self, Checked};
 
 /// Checks each file, in the order of the arguments. `release` is the name for all of them, if the user gave one.
@@ -38,7 +38,7 @@ pub(super) fn check(
                 let name = release.map_or_else(|| release_name(name), |name| Some(name.to_owned()));
                 let own = OwnParts { name: name.as_deref(), namespace: None, files: files.iter().collect() };
                 let (rendered, uploads) = releases.get(&own)?.run_with_uploads(Operation::Lint)?;
-                Ok((rendered.findings, uploads, None))
+                Ok((render::notes::find(&rendered), rendered.findings, uploads, None))
             }
             Content::Manifests(files, _) => {
                 let texts: Vec<_> = files.iter().map(|(name, text)| (display_name(name), text.as_str())).collect();
@@ -50,21 +50,22 @@ pub(super) fn check(
                     uploads.extend(clusters.uploads());
                     findings.extend(clusters.findings);
                 }
-                Ok((findings, uploads, Some(finished)))
+                Ok((pruning_notes(texts.iter().map(|(_, text)| *text)), findings, uploads, Some(finished)))
             }
             Content::Chart(..) => unreachable!("`read` refuses them"),
         }
     };
     let results = report::while_working("Checking the files", || parallel::map(&contents, check_file));
-    let (mut checked, mut finished) = (Vec::new(), Vec::new());
+    let (mut checked, mut finished, mut about_claims) = (Vec::new(), Vec::new(), BTreeSet::new());
     let mut destinations = Destinations::default();
     for (name, result) in files.iter().map(|file| display_name(file)).zip(results) {
-        let (mut findings, uploads, manifests) = result?;
+        let (own_notes, mut findings, uploads, manifests) = result?;
+        about_claims.extend(own_notes);
         findings.extend(destinations.add(name, uploads));
         checked.push(Checked { file: Some(name.to_owned()), findings });
         finished.extend(manifests.map(|manifests| (name, manifests)));
     }
-    Ok((checked, notes(&finished)))
+    Ok((checked, about_claims.into_iter().chain(notes(&finished)).collect()))
 }
 
 /// Returns a warning if the name of a release is also that of a folder or file with values.
@@ -92,8 +93,8 @@ pub(super) fn unread_values(name: &str) -> Option<Finding> {
 /// Returns a warning if the name of a release is also that of a folder with a chart. One for Helm may well have that name.
 pub(super) fn unread_chart(name: &str) -> Option<Finding> {
     let folder = Path::new(name);
-    let extends = String::from_utf8_lossy(&fs::read(folder.join("Chart.yaml")).ok()?).contains("extends");
-    let mut templates = fs::read_dir(folder.join("templates")).into_iter().flatten().flatten();
+    let extends = files::read_text(folder.join("Chart.yaml").to_str()?).ok()?.contains("extends");
+    let mut templates = files::entries(&folder.join("templates")).into_iter().flatten();
     (extends || templates.any(|entry| entry.path().extension().is_some_and(|end| end == "tera"))).then_some(())?;
     let message = format!("{name} was taken for the name of a release, so the chart in that folder wasn't checked");
     let warning =

@@ -184,6 +184,9 @@ kinds! {
     RolloutSharesClaim "rollout-shares-claim" Safe "A rolling update starts a new pod while the old one still has a ReadWriteOnce PVC. The new pod may not get the volume."
     ScalesToOne "scales-to-one" Safe "An autoscaler takes over a workload of the application. kubectl and Helm first scale it to 1; rqchart apply doesn't."
     NewRoute "new-route" Safe "A new Ingress or route publishes the application."
+    VolumePruned "volume-pruned" Dangerous "A volume is no longer rendered, and nothing keeps Argo CD, Flux or Helm from deleting it. Or a StatefulSet is removed that deletes its PVCs."
+    ApplicationRemoved "application-removed" NeedsSteps "The release loses its chart, or all workloads of its application."
+    ResourcePruned "resource-pruned" NeedsSteps "A custom resource is no longer rendered. Its controller may delete data with it."
 }
 
 impl ConsequenceKind {

@@ -7,8 +7,8 @@ use hyper::header::WWW_AUTHENTICATE;
 pub(super) enum Challenge {
     /// The registry takes the user and the password itself.
     Basic,
-    /// The token service at `realm` exchanges them for a token.
-    Bearer { realm: String, service: Option<String> },
+    /// The token service at `realm` exchanges them for a token. `repositories` are those of the challenge's scope.
+    Bearer { realm: String, service: Option<String>, repositories: Vec<String> },
 }
 
 impl Challenge {
@@ -23,7 +23,14 @@ impl Challenge {
         match scheme.to_ascii_lowercase().as_str() {
             "basic" => Some(Self::Basic),
             "bearer" => {
-                Some(Self::Bearer { realm: parameter(parameters, "realm")?, service: parameter(parameters, "service") })
+                let scopes = parameter(parameters, "scope").unwrap_or_default();
+                let repository = |scope: &str| Some(scope.strip_prefix("repository:")?.rsplit_once(':')?.0.to_owned());
+                let repositories = scopes.split(' ').filter_map(repository).collect();
+                Some(Self::Bearer {
+                    realm: parameter(parameters, "realm")?,
+                    service: parameter(parameters, "service"),
+                    repositories,
+                })
             }
             _ => None,
         }
@@ -52,7 +59,11 @@ mod tests {
     #[test]
     fn parameters_can_have_any_order_and_commas() {
         let text = r#"bearer scope="repository:a:pull,push", service=registry,Realm="https://a/token?b=c""#;
-        let expected = Challenge::Bearer { realm: "https://a/token?b=c".into(), service: Some("registry".into()) };
+        let expected = Challenge::Bearer {
+            realm: "https://a/token?b=c".into(),
+            service: Some("registry".into()),
+            repositories: vec!["a".into()],
+        };
         assert_eq!(Challenge::parse(text), Some(expected));
         assert_eq!(Challenge::parse(r#"Basic realm="a""#), Some(Challenge::Basic));
         assert_eq!(Challenge::parse(r#"Bearer realm="a"#), None);

@@ -17,6 +17,8 @@ use hyper_util::rt::TokioExecutor;
 use rustls::{ClientConfig, RootCertStore};
 use rustls_platform_verifier::Verifier;
 
+use super::Registries;
+use super::advice::{SERVER_IS_AUTHORITY, TlsAdvice};
 use crate::connect::dialer::dialer;
 use crate::connect::request_log::RequestLog;
 use crate::connect::{pem, proxy};
@@ -24,6 +26,8 @@ use crate::error::{Error, Result};
 
 /// The time until a server has sent the head of its answer.
 const ANSWER_TIME: Duration = Duration::from_secs(30);
+const MAX_ERROR: usize = 16 << 10;
+const ERROR_TIME: Duration = Duration::from_secs(2);
 const MAX_REDIRECTS: usize = 5;
 /// The pauses between the attempts, unless the server asks for another one.
 const PAUSES: [Duration; 3] = [Duration::from_millis(500), Duration::from_secs(2), Duration::from_secs(5)];
@@ -45,21 +49,23 @@ pub(super) struct Answer {
     pub(super) url: Uri,
     pub(super) status: StatusCode,
     pub(super) headers: HeaderMap,
-    /// Empty unless the request has succeeded. The text of an error could repeat a login.
+    /// That of an error could repeat a login. It is empty if it is large or slow.
     pub(super) body: Vec<u8>,
 }
 
 pub(super) struct Http {
     tls: ClientConfig,
+    advice: TlsAdvice,
     /// Whether a URL may have plain HTTP.
-    allows_http: Box<dyn Fn(&Uri) -> bool + Send + Sync>,
+    allows_plain: Box<dyn Fn(&Uri) -> bool + Send + Sync>,
 }
 
 impl Http {
     pub(super) fn new(
-        ca_file: Option<&Path>,
-        allows_http: impl Fn(&Uri) -> bool + Send + Sync + 'static,
+        options: &Registries,
+        allows_plain: impl Fn(&Uri) -> bool + Send + Sync + 'static,
     ) -> Result<Self> {
+        let ca_file = options.ca_file.as_deref();
         let authorities = ca_file.map(read_authorities).transpose()?.unwrap_or_default();
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let builder = ClientConfig::builder_with_provider(Arc::clone(&provider)).with_safe_default_protocol_versions();
@@ -70,7 +76,11 @@ impl Http {
             // A system without any authority can still use plain HTTP.
             Err(_) => builder.with_root_certificates(RootCertStore::empty()),
         };
-        Ok(Self { tls: builder.with_no_client_auth(), allows_http: Box::new(allows_http) })
+        Ok(Self {
+            tls: builder.with_no_client_auth(),
+            advice: options.tls_advice(),
+            allows_plain: Box::new(allows_plain),
+        })
     }
 
     /// Follows redirects. The login is dropped for good at the first one to another scheme, host or port.
@@ -91,7 +101,10 @@ impl Http {
 
     async fn send_with_retries(&self, request: &Request) -> Result<Answer> {
         for usual_pause in PAUSES {
-            let answer = self.send_once(request).await?;
+            let answer = match self.send_once(request).await {
+                Err(error) if error.is_transport_error() => self.send_once(request).await?,
+                answer => answer?,
+            };
             if answer.status != StatusCode::TOO_MANY_REQUESTS && !answer.status.is_server_error() {
                 return Ok(answer);
             }
@@ -104,7 +117,7 @@ impl Http {
     #[expect(clippy::disallowed_methods, reason = "variables name the proxy")]
     async fn send_once(&self, request: &Request) -> Result<Answer> {
         let (url, host) = (&request.url, host(&request.url));
-        if !is_https(url) && !(self.allows_http)(url) {
+        if !is_https(url) && !(self.allows_plain)(url) {
             return Err(Error::failed(format!("the registry leads to {host} with plain HTTP, which isn't encrypted")));
         }
         let proxy = proxy::choose(url, None, |name| std::env::var(name).ok()).map_err(Error::failed)?;
@@ -115,7 +128,7 @@ impl Http {
         let response = tokio::time::timeout(ANSWER_TIME, client.request(message)).await;
         let response = response
             .map_err(|_| Error::failed(format!("{host} gives no answer within {} s", ANSWER_TIME.as_secs())))?;
-        let (head, body) = response.map_err(|error| cannot_reach(host, &error))?.into_parts();
+        let (head, body) = response.map_err(|error| cannot_reach(host, &error, self.advice))?.into_parts();
         log.end(head.status);
         let mut answer = Answer { url: url.clone(), status: head.status, headers: head.headers, body: Vec::new() };
         if answer.status.is_success() {
@@ -123,9 +136,11 @@ impl Http {
                 if error.is::<LengthLimitError>() {
                     return Error::refused(format!("the answer of {host} has more than {} MiB", request.limit >> 20));
                 }
-                Error::cannot(&format!("read the answer of {host}"), error)
+                Error::cannot(&format!("read the answer of {host}"), error).into_transport_error()
             });
             answer.body = body?.to_bytes().into();
+        } else if let Ok(Ok(body)) = tokio::time::timeout(ERROR_TIME, Limited::new(body, MAX_ERROR).collect()).await {
+            answer.body = body.to_bytes().into();
         }
         Ok(answer)
     }
@@ -158,7 +173,7 @@ fn read_authorities(file: &Path) -> Result<Vec<rustls::pki_types::CertificateDer
 }
 
 /// It is a transport error unless the server has shown a certificate, which means that it does use TLS.
-fn cannot_reach(host: &str, error: &(dyn std::error::Error + 'static)) -> Error {
+fn cannot_reach(host: &str, error: &(dyn std::error::Error + 'static), advice: TlsAdvice) -> Error {
     // `source` of an I/O error skips the error that it wraps.
     let causes = iter::successors(Some(error), |error| match error.downcast_ref::<io::Error>() {
         Some(error) => error.get_ref().map(|inner| inner as _),
@@ -167,10 +182,12 @@ fn cannot_reach(host: &str, error: &(dyn std::error::Error + 'static)) -> Error 
     let cause = causes.last().unwrap_or(error);
     let failure = Error::failed(format!("cannot reach {host}: {cause}"));
     match cause.downcast_ref() {
-        Some(rustls::Error::InvalidCertificate(_)) => failure.and("If it has a private CA, name that with --ca-file"),
-        Some(rustls::Error::InvalidMessage(_)) => {
-            failure.and("If it has no TLS, add --plain-http").into_transport_error()
+        // rustls has no variant for it.
+        Some(rustls::Error::InvalidCertificate(_)) if cause.to_string().contains("CaUsedAsEndEntity") => {
+            failure.and(SERVER_IS_AUTHORITY).and(advice.private_authority)
         }
+        Some(rustls::Error::InvalidCertificate(_)) => failure.and(advice.private_authority),
+        Some(rustls::Error::InvalidMessage(_)) => failure.and(advice.plain_http).into_transport_error(),
         _ => failure.into_transport_error(),
     }
 }

@@ -30,6 +30,16 @@ pub(super) enum Login {
     RegistryToken(String),
 }
 
+impl Login {
+    /// Returns the texts that no message may have.
+    pub(super) fn secrets(&self) -> Vec<String> {
+        let (Self::Password(text) | Self::IdentityToken(text) | Self::RegistryToken(text)) = self;
+        let pair = BASE64_STANDARD.decode(text).ok().and_then(|pair| String::from_utf8(pair).ok());
+        let password = pair.and_then(|pair| Some(pair.split_once(':')?.1.to_owned()));
+        [text.clone()].into_iter().chain(password).collect()
+    }
+}
+
 /// The result of a search.
 #[derive(Default)]
 pub(super) struct Found {
@@ -39,11 +49,11 @@ pub(super) struct Found {
     pub(super) problems: Vec<String>,
 }
 
-/// Searches for the login of a registry. It blocks while a helper runs.
-pub(super) fn find(host: &str, helm_file: Option<PathBuf>) -> Found {
+/// Searches for the login of a repository. It blocks while a helper runs.
+pub(super) fn find(host: &str, repository: &str, helm_file: Option<PathBuf>) -> Found {
     let mut found = Found::default();
     for file in helm_file.or_else(usual_helm_file).into_iter().chain(docker_file()) {
-        match read(&file).and_then(|config| find_in(&config, host)) {
+        match read(&file).and_then(|config| find_in(&config, host, repository)) {
             Ok(Some(login)) => return Found { login: Some((login, file)), ..found },
             Ok(None) => {}
             Err(problem) => found.problems.push(format!("{}: {problem}", file.display())),
@@ -82,11 +92,13 @@ fn read(file: &Path) -> Result<Value, String> {
     }
 }
 
-fn find_in(config: &Value, host: &str) -> Result<Option<Login>, String> {
+fn find_in(config: &Value, host: &str, repository: &str) -> Result<Option<Login>, String> {
     let server = if is_docker_hub(host) { "https://index.docker.io/v1/" } else { host };
     let entry = |section: &str| {
         let entries = config[section].as_object()?;
-        entries.get(server).or_else(|| entries.iter().find(|(key, _)| is_key_for(key, host)).map(|(_, value)| value))
+        let rank = |key: &str| Some((matching_path(key, host, repository)?.len(), key == server));
+        let ranked = entries.iter().rev().filter_map(|(key, value)| Some((rank(key)?, value)));
+        ranked.max_by_key(|(rank, _)| *rank).map(|(_, value)| value)
     };
     let stored = || entry("auths").and_then(stored_login);
     let Some(helper) = text(entry("credHelpers").unwrap_or(&config["credsStore"])) else { return Ok(stored()) };
@@ -100,10 +112,18 @@ pub(super) fn is_docker_hub(host: &str) -> bool {
     ["docker.io", "index.docker.io", "registry-1.docker.io"].contains(&host)
 }
 
-/// Older programs have written a URL as the key.
-fn is_key_for(key: &str, host: &str) -> bool {
-    let named = key.split_once("://").map_or(key, |(_, rest)| rest).split('/').next().unwrap_or_default();
-    named.eq_ignore_ascii_case(host) || is_docker_hub(named) && is_docker_hub(host)
+/// Returns the path of a key that is for a repository. That of a whole host is empty.
+fn matching_path<'a>(key: &'a str, host: &str, repository: &str) -> Option<&'a str> {
+    let address = key.split_once("://").map_or(key, |(_, rest)| rest).trim_end_matches('/');
+    let (named, path) = address.split_once('/').unwrap_or((address, ""));
+    if !(named.eq_ignore_ascii_case(host) || is_docker_hub(named) && is_docker_hub(host)) {
+        return None;
+    }
+    // Older programs have written a URL of the API as the key.
+    if key.contains("://") || ["", "v1", "v2"].contains(&path) {
+        return Some("");
+    }
+    format!("{repository}/").starts_with(&format!("{path}/")).then_some(path)
 }
 
 fn text(value: &Value) -> Option<String> {
@@ -117,7 +137,7 @@ fn password(user: &Value, password: &Value) -> Option<Login> {
 fn stored_login(entry: &Value) -> Option<Login> {
     (text(&entry["registrytoken"]).map(Login::RegistryToken))
         .or_else(|| text(&entry["identitytoken"]).map(Login::IdentityToken))
-        .or_else(|| text(&entry["auth"]).map(Login::Password))
+        .or_else(|| text(&entry["auth"]).map(|lines| Login::Password(lines.split_whitespace().collect())))
         .or_else(|| password(&entry["username"], &entry["password"]))
 }
 
@@ -159,11 +179,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_login_is_only_for_its_own_host_and_port() {
+    fn a_login_is_only_for_its_own_host_port_and_path() {
         let config = json!({ "auths": {
             "a.example.com": { "auth": "a" },
             "https://b.example.com:5000/v2/": { "username": "b", "password": "c" },
             "https://index.docker.io/v1/": { "auth": "hub" },
+            "c.example.com": { "auth": "host" },
+            "c.example.com/charts": { "auth": "pa\nth\n" },
+            "c.example.com/charts/shopping": { "auth": "other" },
+            "d.example.com/blog": { "auth": "other" },
         } });
         for (host, expected) in [
             ("a.example.com", Some("a")),
@@ -171,9 +195,11 @@ mod tests {
             ("a.example.com.example.org", None),
             ("b.example.com:5000", Some("Yjpj")),
             ("b.example.com", None),
+            ("c.example.com", Some("path")),
+            ("d.example.com", None),
             ("registry-1.docker.io", Some("hub")),
         ] {
-            let found = find_in(&config, host).unwrap().map(|login| match login {
+            let found = find_in(&config, host, "charts/shop").unwrap().map(|login| match login {
                 Login::Password(text) | Login::IdentityToken(text) | Login::RegistryToken(text) => text,
             });
             assert_eq!(found.as_deref(), expected, "{host}");

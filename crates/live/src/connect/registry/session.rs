@@ -1,5 +1,7 @@
 //! The requests of one pull, and the login that they need.
 
+use std::collections::BTreeSet;
+
 use hyper::header::{HeaderValue, LINK};
 use hyper::{StatusCode, Uri};
 use rqchart::chart::OciReference;
@@ -9,6 +11,7 @@ use super::Registries;
 use super::challenge::Challenge;
 use super::http::{self, Answer, Http, Request};
 use super::login::{self, Found, Login};
+use super::reason;
 use crate::connect::proxy::is_loopback;
 use crate::error::{Error, Result};
 
@@ -80,8 +83,9 @@ impl<'a> Session<'a> {
         let asks = answer.status == StatusCode::UNAUTHORIZED && http::has_same_origin(repository, &answer.url);
         let Some(challenge) = Challenge::find(&answer.headers).filter(|_| asks) else { return Ok(answer) };
         if self.found.is_none() {
-            let (host, file) = (self.reference.host().to_owned(), self.options.config_file.clone());
-            let found = tokio::task::spawn_blocking(move || login::find(&host, file)).await;
+            let (reference, file) = (self.reference.clone(), self.options.config_file.clone());
+            let found =
+                tokio::task::spawn_blocking(move || login::find(reference.host(), reference.repository(), file)).await;
             self.found = Some(found.map_err(|error| Error::cannot("look for a login", error))?);
         }
         let Some(authorization) = self.answer_challenge(http, repository, challenge).await? else { return Ok(answer) };
@@ -99,7 +103,7 @@ impl<'a> Session<'a> {
         let is_plain = self.options.plain_http;
         let mut repository: Uri = url(if is_plain { "http" } else { "https" })?;
         let is_local = is_loopback(&repository);
-        let http = Http::new(self.options.ca_file.as_deref(), move |url| is_plain || is_local && is_loopback(url))?;
+        let http = Http::new(self.options, move |url| is_plain || is_local && is_loopback(url))?;
         let mut answer = http.send(request(&repository)?).await;
         if is_local && !is_plain && answer.as_ref().is_err_and(Error::is_transport_error) {
             repository = url("http")?;
@@ -120,32 +124,37 @@ impl<'a> Session<'a> {
         repository: &Uri,
         challenge: Challenge,
     ) -> Result<Option<HeaderValue>> {
-        let (realm, service) = match (challenge, self.login()) {
+        let (realm, service, repositories) = match (challenge, self.login()) {
             (_, Some(Login::RegistryToken(token))) => return authorization("Bearer", token).map(Some),
             (Challenge::Basic, Some(Login::Password(pair))) => return authorization("Basic", pair).map(Some),
             (Challenge::Basic, _) => return Ok(None),
-            (Challenge::Bearer { realm, service }, _) => (http::resolve(repository, &realm)?, service),
+            (Challenge::Bearer { realm, service, repositories }, _) => {
+                (http::resolve(repository, &realm)?, service, repositories)
+            }
         };
         if self.login().is_some() && http::is_https(repository) && !http::is_https(&realm) {
             let service = http::host(&realm);
             return Err(Error::failed(format!("its token service {service} has plain HTTP, so the login wasn't sent")));
         }
-        let answer = http.send(self.token_request(realm, service.as_deref())?).await?;
+        let answer = http.send(self.token_request(realm.clone(), service.as_deref(), &repositories)?).await?;
         let server = http::host(&answer.url).to_owned();
-        let answer: Value = serde_json::from_slice(&self.body(answer)?).unwrap_or_default();
+        let answer: Value = serde_json::from_slice(&self.body_from(&realm, answer)?).unwrap_or_default();
         let token = ["token", "access_token"].iter().find_map(|key| answer[key].as_str().filter(|it| !it.is_empty()));
         authorization("Bearer", token.ok_or_else(|| Error::failed(format!("{server} has sent no token")))?).map(Some)
     }
 
-    fn token_request(&self, realm: Uri, service: Option<&str>) -> Result<Request> {
+    /// Asks only for pulling. Behind a gateway, the challenge can have other names for the repository.
+    fn token_request(&self, realm: Uri, service: Option<&str>, other_names: &[String]) -> Result<Request> {
         let mut fields = form_urlencoded::Serializer::new(String::new());
         fields.extend_pairs(service.map(|service| ("service", service)));
-        fields.append_pair("scope", &format!("repository:{}:pull", self.reference.repository()));
+        let names: BTreeSet<_> = other_names.iter().map(String::as_str).chain([self.reference.repository()]).collect();
+        let scopes: Vec<_> = names.into_iter().map(|name| format!("repository:{name}:pull")).collect();
         let mut request =
             Request { url: realm, authorization: None, accept: "application/json", form: None, limit: MAX_JSON };
         match self.login() {
             Some(Login::IdentityToken(token)) => {
                 fields.extend_pairs([
+                    ("scope", scopes.join(" ").as_str()),
                     ("grant_type", "refresh_token"),
                     ("client_id", "rqchart"),
                     ("refresh_token", token),
@@ -155,31 +164,53 @@ impl<'a> Session<'a> {
             Some(Login::Password(pair)) => request.authorization = Some(authorization("Basic", pair)?),
             _ => {}
         }
+        fields.extend_pairs(scopes.iter().map(|scope| ("scope", scope)));
         let separator = if request.url.query().is_some() { '&' } else { '?' };
         request.url = http::resolve(&request.url, &format!("{}{separator}{}", request.url, fields.finish()))?;
         Ok(request)
     }
 
-    /// Returns the body of a successful answer.
+    /// Returns the body of a successful answer to a request below the repository.
     fn body(&self, answer: Answer) -> Result<Vec<u8>> {
-        let problem = format!("{} answers with {}", http::host(&answer.url), answer.status);
-        match answer.status {
-            status if status.is_success() => Ok(answer.body),
-            StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN => Err(self.with_login_advice(Error::forbidden(problem))),
-            _ => Err(Error::failed(problem)),
+        let (_, repository) = self.connection.as_ref().expect("a request has been answered");
+        self.body_from(repository, answer)
+    }
+
+    /// `asked` is the server that gets the login. One behind a redirect never does.
+    fn body_from(&self, asked: &Uri, answer: Answer) -> Result<Vec<u8>> {
+        if answer.status.is_success() {
+            return Ok(answer.body);
         }
+        let token =
+            self.authorization.iter().filter_map(|header| Some(header.to_str().ok()?.split_once(' ')?.1.to_owned()));
+        let secrets: Vec<_> = self.login().into_iter().flat_map(Login::secrets).chain(token).collect();
+        let reason = reason::read(&answer.body, &secrets).map(|reason| format!(": {reason}")).unwrap_or_default();
+        let problem = format!("{} answers with {}{reason}", http::host(&answer.url), answer.status);
+        if !matches!(answer.status, StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN) {
+            return Err(Error::failed(problem));
+        }
+        let error = Error::forbidden(problem);
+        Err(if !http::has_same_origin(asked, &answer.url) {
+            error.and(&format!("{} has redirected the request there, and that host gets no login", http::host(asked)))
+        } else if self.found.is_none() {
+            error.and(
+                "It hasn't asked for a login. Check the path, and whether a proxy or a firewall refuses the request",
+            )
+        } else {
+            self.with_login_advice(error)
+        })
     }
 
     fn with_login_advice(&self, error: Error) -> Error {
-        let command = format!("helm registry login {}", self.reference.host());
+        let way = self.options.way_to_log_in(self.reference.host());
         let error =
             self.found.iter().flat_map(|found| &found.problems).fold(error, |error, problem| error.and(problem));
         error.and(&match self.found.as_ref().and_then(|found| found.login.as_ref()) {
             Some((_, file)) => format!(
-                "The login from {} has expired or can't read this chart, or the path is wrong. To renew it, run: {command}",
+                "The login from {} has expired or can't read this chart, or the path is wrong. To renew it, {way}",
                 file.display()
             ),
-            None => format!("The chart needs a login, or the path is wrong. To log in, run: {command}"),
+            None => format!("The chart needs a login, or the path is wrong. To log in, {way}"),
         })
     }
 }

@@ -208,7 +208,7 @@ async fn plain_http_is_refused_unless_it_is_allowed() {
     let server = Server::start(registry);
     let url = format!("http://{}/", server.host).parse().unwrap();
     let request = http::Request { url, authorization: None, accept: "*/*", form: None, limit: MAX_ARCHIVE };
-    let error = http::Http::new(None, |_| false).unwrap().send(request).await.err().unwrap();
+    let error = http::Http::new(&Registries::default(), |_| false).unwrap().send(request).await.err().unwrap();
     assert!(error.to_string().contains("with plain HTTP") && server.requests().is_empty());
 }
 
@@ -229,4 +229,68 @@ async fn a_missing_version_lists_the_newest_ones_of_all_pages() {
     let list = error.to_string();
     assert!(list.contains("versions: 1.10.0+7, 1.9.0, ") && list.ends_with("1.1.0, and 1 older ones"), "{list}");
     assert_eq!(error.kind(), ErrorKind::Refused);
+}
+
+#[tokio::test]
+async fn an_error_has_the_reason_of_the_registry_unless_that_repeats_the_login() {
+    for (message, end) in
+        [("not\nsigned\u{1b}", "Failed: POLICY: not signed\u{fffd}"), (SECRET, "412 Precondition Failed")]
+    {
+        let server = Server::start(move |request| {
+            if !request.contains("authorization") {
+                return status("401 Unauthorized\r\nwww-authenticate: Basic");
+            }
+            ("412 No".to_owned(), json!({ "errors": [{ "code": "POLICY", "message": message }] }).to_string().into())
+        });
+        let error = server.error(":1.0.0").await;
+        assert!(error.ends_with(end), "{error}");
+    }
+}
+
+#[tokio::test]
+async fn no_login_is_advised_for_a_host_that_would_not_get_it() {
+    let store = Server::start(|_| status("403 Forbidden"));
+    let redirect = format!("307 Moved\r\nlocation: http://{}/blob", store.host);
+    let server =
+        Server::start(move |request| if request.contains("/blobs/") { status(&redirect) } else { registry(request) });
+    let error = server.error(":1.0.0").await;
+    assert!(error.contains(&store.host) && !error.contains("helm registry login"), "{error}");
+}
+
+#[tokio::test]
+async fn a_tag_may_differ_from_the_version_by_a_v() {
+    Server::start(registry).pull(":v1.0.0").await.unwrap();
+}
+
+#[tokio::test]
+async fn an_index_names_the_digest_to_pin() {
+    let digest = digest_of(&manifest());
+    let index = json!({ "manifests": [{ "mediaType": "a", "digest": digest }] }).to_string();
+    let server =
+        Server::start(move |request| if request.contains("/1.0.0 ") { ok(index.clone()) } else { registry(request) });
+    assert!(server.error(":1.0.0").await.ends_with(&digest));
+    server.pull(&format!(":1.0.0@{digest}")).await.unwrap();
+}
+
+#[tokio::test]
+async fn a_broken_answer_is_requested_again() {
+    let mut count = 0;
+    let server = Server::start(move |request| {
+        count += 1;
+        if count == 2 { status("broken") } else { registry(request) }
+    });
+    server.pull(":1.0.0").await.unwrap();
+    assert_eq!(server.requests().len(), 3);
+}
+
+#[tokio::test]
+async fn a_token_is_asked_for_the_scope_of_the_challenge_but_only_to_pull() {
+    let server = Server::start(|request| match request {
+        _ if request.contains("/token") => ok(r#"{"token": "a"}"#),
+        _ if request.contains("bearer a") => registry(request),
+        _ => status("401 No\r\nwww-authenticate: Bearer realm=\"/token\",scope=\"repository:other:pull,push\""),
+    });
+    server.pull(":1.0.0").await.unwrap();
+    let asked = &server.requests()[1];
+    assert!(asked.contains("?scope=repository%3aother%3apull&scope=repository%3ashop%3apull "), "{asked}");
 }

@@ -53,6 +53,11 @@ impl<'a> StatefulSetView<'a> {
         self.spec()["podManagementPolicy"] != "Parallel"
     }
 
+    /// Whether Kubernetes deletes its PVCs at an event: `whenDeleted` or `whenScaled`.
+    pub fn deletes_claims(self, event: &str) -> bool {
+        self.spec()["persistentVolumeClaimRetentionPolicy"][event] == "Delete"
+    }
+
     /// Returns whether the update strategy is `RollingUpdate`, the default.
     pub fn is_rolling(self) -> bool {
         self.spec()["updateStrategy"]["type"] != "OnDelete"

@@ -99,7 +99,6 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
         tls: arg(&format!("{side}-cert")).is_some(),
         mutual: arg(&format!("{side}-verify-client")) == Some("true"),
     };
-    let deletes_claims = |when: &str| view.spec()["persistentVolumeClaimRetentionPolicy"][when] == "Delete";
     let claim = |template: ClaimView<'_>| Claim { name: template.name().to_owned(), size: template.requested_size() };
     let labels = view.selector().match_labels().iter();
     let partition = view.partition().unwrap_or(0);
@@ -113,8 +112,8 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
         selector: labels.filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned()))).collect(),
         strategy: if view.is_rolling() { Strategy::Rolling { partition } } else { Strategy::OnDelete },
         claims: view.claim_templates().map(claim).collect(),
-        deletes_with_set: deletes_claims("whenDeleted"),
-        deletes_when_scaled: deletes_claims("whenScaled"),
+        deletes_with_set: view.deletes_claims("whenDeleted"),
+        deletes_when_scaled: view.deletes_claims("whenScaled"),
         container: container.name().to_owned(),
         image: container.image().to_owned(),
         version: Image::parse(container.image()).version(),

@@ -1,0 +1,129 @@
+//! Judges removed objects as Argo CD, Flux and Helm treat them: they delete what is no longer rendered.
+
+use std::collections::{BTreeSet, HashSet};
+
+use rqchart_core::plan::{Concern, ConsequenceKind, Fate, Remedy};
+
+use crate::Manifest;
+use crate::objects::pattern::matches;
+use crate::objects::views::ObjectExt as _;
+use crate::plan::compare::Changes;
+use crate::releases::pruning::{PROTECTION, pruning_tools};
+use crate::releases::roles::ObjectRole;
+
+/// The custom resources that only configure something, by their API groups and kinds.
+const WITHOUT_DATA: &[(&str, &str)] = &[
+    ("monitoring.coreos.com", "*Monitor|Probe|PrometheusRule|AlertmanagerConfig|ScrapeConfig"),
+    ("operator.victoriametrics.com", "*Scrape|VMRule|VMProbe"),
+    ("monitoring.googleapis.com", "PodMonitoring|Rules"),
+    ("grafana.integreatly.org|integreatly.org", "GrafanaDashboard"),
+    ("gateway.networking.k8s.io", "*Route|*Policy|ReferenceGrant"),
+    ("route.openshift.io|traefik.io|traefik.containo.us|projectcontour.io|networking.istio.io", "*"),
+    ("cilium.io|projectcalico.org|crd.projectcalico.org", "*NetworkPolicy"),
+    ("cert-manager.io", "Certificate|Issuer"),
+    ("autoscaling.k8s.io", "VerticalPodAutoscaler"),
+    ("keda.sh", "ScaledObject|TriggerAuthentication"),
+];
+
+/// Returns the concerns, each with the object that it is about.
+pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)> {
+    let removed = changes.objects.iter().filter(|it| it.change.change == Fate::Removed);
+    // `rqchart apply` deletes no volume itself, and a rollback must be able to remove an application.
+    let is_direct = changes.sides.options.is_direct;
+    let mut concerns = Vec::new();
+    for changed in removed {
+        let (object, role) = (changed.manifest, changed.change.role);
+        let mut concern = deleted_claims(object).filter(|_| role == Some(ObjectRole::Workload));
+        if is_direct {
+            concern = concern.map(without_question);
+        } else if !role.is_some_and(ObjectRole::is_built_in) {
+            concern = concern.or_else(|| pruned_resource(object));
+        }
+        let concern = concern.or_else(|| pruned_volume(object).filter(|_| !is_direct));
+        concerns.extend(concern.map(|concern| (object, concern)));
+    }
+    if !is_direct {
+        concerns.extend(removed_application(changes));
+    }
+    concerns
+}
+
+fn pruned_volume(volume: &Manifest) -> Option<Concern> {
+    if !matches!(volume.known_kind(), "PersistentVolumeClaim" | "PersistentVolume") {
+        return None;
+    }
+    let tools = name_tools(volume)?;
+    let message =
+        format!("{tools} would delete it with its data. To keep it, first deploy it with the annotations {PROTECTION}");
+    let remedy = Remedy::Confirm(format!("Make sure that {tools} doesn't delete {}", volume.reference()));
+    Some(Concern::new(ConsequenceKind::VolumePruned, volume.reference().to_string(), message, remedy))
+}
+
+fn deleted_claims(set: &Manifest) -> Option<Concern> {
+    if !set.is_kind("StatefulSet") || !set.as_set().deletes_claims("whenDeleted") || pruning_tools(set).is_empty() {
+        return None;
+    }
+    set.as_set().claim_templates().next()?;
+    let message = "Kubernetes deletes its PVCs with it. To keep them, first deploy it with \
+                   persistentVolumeClaimRetentionPolicy.whenDeleted: Retain";
+    Some(to_confirm(ConsequenceKind::VolumePruned, set, message.to_owned(), "its PVCs are deleted"))
+}
+
+fn pruned_resource(object: &Manifest) -> Option<Concern> {
+    let has_no_data =
+        |(groups, kinds): &(&str, &str)| matches(groups, object.api_group()) && matches(kinds, &object.kind);
+    if !object.is_custom_resource() || WITHOUT_DATA.iter().any(has_no_data) {
+        return None;
+    }
+    let message = format!("{} would delete it, and its controller may then delete data", name_tools(object)?);
+    let concern = to_confirm(ConsequenceKind::ResourcePruned, object, message, "it is deleted");
+    Some(concern.unless(&[ConsequenceKind::UnrenderedChange]))
+}
+
+/// An application that is left without any lasting workload. If the database goes too, that says more.
+fn removed_application<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)> {
+    let lasting = |side: usize| {
+        let mut workloads = changes.roles[side].filter(|role| role == ObjectRole::Workload);
+        workloads.retain(|it| !matches!(it.known_kind(), "Job" | "Pod"));
+        workloads
+    };
+    let mut seen: BTreeSet<_> = lasting(1).into_iter().map(|it| (it.namespace.as_deref(), it.release())).collect();
+    // Other tools overwrite labels, so a workload that stays speaks for its old release, too.
+    let removed: HashSet<_> = changes
+        .objects
+        .iter()
+        .filter(|it| it.change.change == Fate::Removed)
+        .map(|it| it.manifest.identity(None))
+        .collect();
+    let (mut gone, staying): (Vec<_>, Vec<_>) =
+        lasting(0).into_iter().partition(|it| removed.contains(&it.identity(None)));
+    seen.extend(staying.into_iter().map(|it| (it.namespace.as_deref(), it.release())));
+    gone.retain(|it| seen.insert((it.namespace.as_deref(), it.release())));
+    let concern = |workload: &'a Manifest| {
+        let message = "it is no longer rendered, and neither is any other workload of the application".to_owned();
+        let concern =
+            to_confirm(ConsequenceKind::ApplicationRemoved, workload, message, "the whole application is removed");
+        (workload, concern.unless(&[ConsequenceKind::ClusterRemoved, ConsequenceKind::DataLeftBehind]))
+    };
+    gone.into_iter().map(concern).collect()
+}
+
+/// `None` if each tool keeps the object.
+fn name_tools(object: &Manifest) -> Option<String> {
+    match &pruning_tools(object)[..] {
+        [] => None,
+        [tool] => Some((*tool).to_owned()),
+        [others @ .., last] => Some(format!("{} or {last}", others.join(", "))),
+    }
+}
+
+fn without_question(mut concern: Concern) -> Concern {
+    concern.remedy = Remedy::None;
+    concern
+}
+
+fn to_confirm(kind: ConsequenceKind, object: &Manifest, message: String, effect: &str) -> Concern {
+    let name = object.reference().to_string();
+    let remedy = Remedy::confirm_intent(&name, effect);
+    Concern::new(kind, name, message, remedy)
+}
