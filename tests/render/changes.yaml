@@ -141,7 +141,7 @@ changes:
   - {is: fewer-backups, says: less often, both: *nightly, new: {backup: {scheduled: {schedule: "@weekly"}}}}
   - {is: fewer-backups, says: less than a day, both: *nightly, new: {backup: {scheduled: {schedule: "* * * * *"}}}}
   - {is: safe, both: *nightly, new: {backup: {scheduled: {schedule: "@hourly"}}}}
-  - {is: fewer-backups, says: scheduled backups end, old: *nightly}
+  - {is: fewer-backups volume-pruned, says: scheduled backups end, old: *nightly}
   - {is: unknown-effect, both: *nightly, new: {backup: {scheduled: {activeDeadlineSeconds: 60}}}}
   - {is: backup-store, new: {backup: {scheduled: {schedule: "@daily", volume: {existingClaim: a}}}}}
   - {is: safe, both: *users, new: {auth: {backupPassword: b}, backup: {scheduled: {schedule: "@daily"}}}}

@@ -244,7 +244,7 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
     (
         "backup: {scheduled: {schedule: '@daily'}}",
         "{}",
-        "needs steps: fewer-backups scripts-change volume-left objects-removed",
+        "dangerous: volume-pruned fewer-backups scripts-change volume-left objects-removed",
     ),
     (
         "backup: {scheduled: {schedule: '@daily'}}",
@@ -443,7 +443,7 @@ fn each_kind_of_consequence_has_a_test() {
     let tested: BTreeSet<_> = tested.flat_map(|summary| summary.split(' ')).collect();
     let untested: Vec<_> = Kind::ALL.iter().map(|kind| kind.name()).filter(|name| !tested.contains(name)).collect();
     // These need the status of a cluster. The unit tests of the modules `observed` and `owners` have them.
-    // The tests of the CLI have hook-runs and unknown-strategy, and `plan_application` has the last.
+    // The tests of the CLI have hook-runs, unknown-strategy and the last two, and `plan_application` has only-labelled.
     assert_eq!(
         untested,
         [
@@ -455,7 +455,9 @@ fn each_kind_of_consequence_has_a_test() {
             "other-manager",
             "hook-runs",
             "unknown-strategy",
-            "only-labelled"
+            "only-labelled",
+            "application-removed",
+            "resource-pruned"
         ]
     );
 }

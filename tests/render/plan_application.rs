@@ -58,8 +58,12 @@ type Edits = &'static [(&'static str, &'static str)];
 
 /// Edits of the values, the ids of their plan, and a text in it.
 const CASES: &[(Edits, &str, &str)] = &[
-    (&[("uploads", "media")], "claim-abandoned volume-left", "the PVC uploads"),
-    (&[("uploads", "media"), ("web", "site")], "claim-abandoned volume-left objects-removed", "Deployment/web"),
+    (&[("uploads", "media")], "volume-pruned claim-abandoned volume-left", "the PVC uploads"),
+    (
+        &[("uploads", "media"), ("web", "site")],
+        "volume-pruned claim-abandoned volume-left objects-removed",
+        "Deployment/web",
+    ),
     (&[("web", "site")], "objects-removed", "Deployment/site"),
     (&[("first", "second")], "config-not-reloaded", "from Secret/keys"),
     (&[("unread", "second")], "", "Secret/keys"),
@@ -80,7 +84,7 @@ fn each_change_has_its_line() {
     for (edits, expected, text) in CASES {
         let new = edits.iter().fold(APPLICATION.to_owned(), |values, (from, to)| values.replace(from, to));
         let plan = plan(&objects(APPLICATION), &objects(&new));
-        let verdict = if expected.contains("abandoned") { PlanVerdict::NeedsSteps } else { PlanVerdict::Safe };
+        let verdict = if expected.contains("abandoned") { PlanVerdict::Dangerous } else { PlanVerdict::Safe };
         assert_eq!((&*ids(&plan), plan.verdict), (*expected, verdict), "{plan}");
         assert!(plan.to_string().contains(text) && !plan.to_string().contains("rqdb-2"), "{plan}");
     }

@@ -46,9 +46,9 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 /// The programs that `backup.sh` uses, besides those of rqlite.
-const APPLETS: [&str; 18] = [
-    "awk", "busybox", "cat", "cmp", "date", "grep", "md5sum", "mv", "rm", "sed", "sh", "sleep", "sort", "stat", "sync",
-    "tail", "timeout", "wget",
+const APPLETS: [&str; 19] = [
+    "awk", "busybox", "cat", "chmod", "cmp", "date", "grep", "md5sum", "mv", "rm", "sed", "sh", "sleep", "sort",
+    "stat", "sync", "tail", "timeout", "wget",
 ];
 
 /// Starts one rqlited, which leads.

@@ -184,6 +184,7 @@ fn variables(values: &Value) -> Vec<(String, String)> {
     let value = |variable: &Value| match variable["value"].as_str() {
         Some(value) => value.replace("$(NAMESPACE)", "default"),
         None if variable["valueFrom"]["fieldRef"]["fieldPath"] == "metadata.namespace" => "default".to_owned(),
+        None if variable["name"] == "JOB" => "rqdb-backup-29455320".to_owned(), // as the CronJob names it
         None => format!("se/cr+et$HOME={}", variable["valueFrom"]["secretKeyRef"]["key"].as_str().unwrap()),
     };
     let variables = container["env"].as_array().unwrap().iter();

@@ -100,6 +100,9 @@ const EFFECTS: Readonly<Record<ConsequenceKind, string>> = {
   "rollout-shares-claim": "needs one disk for old and new pods",
   "scales-to-one": "may scale a workload to one pod",
   "new-route": "adds a route into the cluster",
+  "volume-pruned": "lets a tool delete a disk",
+  "application-removed": "removes the application",
+  "resource-pruned": "removes an object that may have data",
 };
 
 const MAX_EFFECTS = 2;

@@ -110,8 +110,7 @@ fn outdated_scripts_get_a_warning_whose_recipe_ends_it() {
         assert_eq!((lint.code, has_warning), (is_outdated.into(), [is_outdated; 2]), "{commit}: {lint}");
         workdir.run("rqchart template --strict --chart chart").success();
         let create = workdir.run("rqchart create new --extend --from chart");
-        let origin = if commit == "e726374" { "this rqchart" } else { commit }; // the built-in chart is the same
-        assert!(create.success().contains(origin) && !create.success().contains("edited"), "{create}");
+        assert!(create.success().contains(commit) && !create.success().contains("edited"), "{create}");
         assert_eq!(workdir.listing("new"), "Chart.yaml\n");
         workdir.run("rqchart lint --strict --chart new").success();
         assert!(workdir.run("rqchart template --chart new").success() == workdir.run("rqchart template").success());

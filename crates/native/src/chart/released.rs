@@ -129,8 +129,17 @@ pub(crate) const SCRIPTS: &[&[(&str, &str)]] = &[
     ],
 ];
 
-/// The checksums of released scripts that do the same as the built-in ones: `upload.sh` of f7bfeea and dab6869, which contains `store.sh`.
-const EQUIVALENT: &[&str] = &["ffaf5794aaa2819915cc80646bb60c5cc5b5d1d0cbde179082b80676c8e3eca0"];
+/// The checksums of released scripts that do the same as the built-in ones in a scheduled job. With them, `backup --job` deletes nothing.
+const EQUIVALENT: &[&str] = &[
+    // upload.sh of f7bfeea and dab6869, which contains store.sh
+    "ffaf5794aaa2819915cc80646bb60c5cc5b5d1d0cbde179082b80676c8e3eca0",
+    // upload.sh of e726374
+    "20195b5aecadcfc003738c82df034f889fe23682f56a4387d2b572284b2514be",
+    // backup.sh of dab6869
+    "598936cea4b4a15ce214ac93968824fa46642c74e72fccae314e151ae5b05a52",
+    // rotate.sh of f7bfeea
+    "c3f95bc58e0cac050ded0fbb99a7717b48b04d6cae2d7eba0f78efe7d4aa3127",
+];
 
 /// Whether a script is unchanged from a released chart, and the built-in one has been corrected since.
 pub(crate) fn is_outdated(name: &str, text: &str) -> bool {

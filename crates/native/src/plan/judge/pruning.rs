@@ -49,7 +49,9 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
 }
 
 fn pruned_volume(volume: &Manifest) -> Option<Concern> {
-    if !matches!(volume.known_kind(), "PersistentVolumeClaim" | "PersistentVolume") {
+    // With another policy, the disk outlives its PersistentVolume.
+    let deletes_disk = volume.is_kind("PersistentVolume") && volume.spec()["persistentVolumeReclaimPolicy"] == "Delete";
+    if !volume.is_kind("PersistentVolumeClaim") && !deletes_disk {
         return None;
     }
     let tools = name_tools(volume)?;
@@ -103,7 +105,14 @@ fn removed_application<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
         let message = "it is no longer rendered, and neither is any other workload of the application".to_owned();
         let concern =
             to_confirm(ConsequenceKind::ApplicationRemoved, workload, message, "the whole application is removed");
-        (workload, concern.unless(&[ConsequenceKind::ClusterRemoved, ConsequenceKind::DataLeftBehind]))
+        (
+            workload,
+            concern.unless(&[
+                ConsequenceKind::ClusterRemoved,
+                ConsequenceKind::DataLeftBehind,
+                ConsequenceKind::UnknownCluster,
+            ]),
+        )
     };
     gone.into_iter().map(concern).collect()
 }
