@@ -255,6 +255,8 @@ fn field_of_pod(path: &str, pod: &str, uid: &str) -> Outcome<EnvSource> {
         "metadata.name" => Ok(EnvSource::Text(pod.to_owned())),
         "metadata.namespace" => Ok(EnvSource::Text(NAMESPACE.to_owned())),
         "metadata.uid" => Ok(EnvSource::Text(uid.to_owned())),
+        // No Job creates a pod here, and a missing label gives an empty variable.
+        "metadata.labels['job-name']" => Ok(EnvSource::Text(String::new())),
         "status.podIP" => Ok(EnvSource::PodIp),
         other => Err(Failure::new(format!("fieldPath {other} is not supported here"))),
     }
