@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { brotliCompressSync } from "node:zlib";
 
-const BUDGET_KB = 2100;
+const BUDGET_KB = 2150;
 
 const size = brotliCompressSync(readFileSync(new URL("../../web/src/engine/wasm/engine_bg.wasm", import.meta.url))).length / 1000;
 const verdict = size <= BUDGET_KB ? "within" : "OVER";

@@ -49,6 +49,13 @@ fn a_removed_volume_is_dangerous_unless_each_tool_keeps_it() {
 }
 
 #[test]
+fn adding_the_advised_annotations_is_safe() {
+    let write =
+        |annotations| format!("echo '{}' > clusters/shop.yaml", json!({ "extraObjects": [claim(&annotations)] }));
+    check(&repository(&write(json!({})), &write(protection())), FILES, 0, &["safe: clusters/shop.yaml"]);
+}
+
+#[test]
 fn a_removed_set_is_dangerous_if_it_deletes_its_claims() {
     for (policy, code, verdict) in [("Delete", 4, "dangerous"), ("Retain", 0, "safe")] {
         let mut set = workload("StatefulSet", "cache");

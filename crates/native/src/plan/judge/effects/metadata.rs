@@ -3,6 +3,7 @@
 use super::{Effect, Field, harmless_if};
 use crate::objects::pattern::matches;
 use crate::objects::views::ObjectExt as _;
+use crate::releases::pruning::PROTECTION;
 
 /// Keys of tools that only describe an object, collect logs and metrics, or order a deployment.
 const INERT: &[&str] = &[
@@ -49,8 +50,14 @@ pub(super) fn inert_key(field: &Field<'_>) -> Effect {
     // Without it, Flux replaces the variables in the scripts.
     let protects_scripts =
         field.key == "kustomize.toolkit.fluxcd.io/substitute" && field.new_text() == Some("disabled");
+    let protects_volume = field.manifest.kind.starts_with("PersistentVolume")
+        && field.old.is_none()
+        && field.new_text().is_some_and(|value| PROTECTION.contains(&format!("`{}: {value}`", field.key)));
     // Kubernetes refuses any other type.
-    harmless_if((is_inert(field.key) || protects_scripts) && field.new.is_none_or(serde_json::Value::is_string))
+    harmless_if(
+        (is_inert(field.key) || protects_scripts || protects_volume)
+            && field.new.is_none_or(serde_json::Value::is_string),
+    )
 }
 
 pub(super) fn inert_object(field: &Field<'_>) -> Effect {
