@@ -48,6 +48,11 @@ impl Manifest {
         self.is_kind("Deployment") && strategy["type"] != "Recreate" && *surge != 0 && *surge != "0%"
     }
 
+    /// Whether it is a PersistentVolume whose disk is deleted with it.
+    pub(crate) fn deletes_disk(&self) -> bool {
+        self.is_kind("PersistentVolume") && self.spec()["persistentVolumeReclaimPolicy"] == "Delete"
+    }
+
     /// Returns the hosts of an Ingress or a route of the Gateway API. `None` for other kinds.
     pub(crate) fn route_hosts(&self) -> Option<Vec<&str>> {
         let mut hosts: Vec<_> = match self.known_kind() {

@@ -49,9 +49,7 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
 }
 
 fn pruned_volume(volume: &Manifest) -> Option<Concern> {
-    // With another policy, the disk outlives its PersistentVolume.
-    let deletes_disk = volume.is_kind("PersistentVolume") && volume.spec()["persistentVolumeReclaimPolicy"] == "Delete";
-    if !volume.is_kind("PersistentVolumeClaim") && !deletes_disk {
+    if !volume.is_kind("PersistentVolumeClaim") && !volume.deletes_disk() {
         return None;
     }
     let tools = name_tools(volume)?;
