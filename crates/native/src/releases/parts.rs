@@ -1,9 +1,9 @@
 //! Sorts the objects of a release by their roles into the three parts of a change: the database, the hooks and the application.
 
+use super::pruning::has_keep_policy;
 use super::roles::{ObjectRole, Roles, has_hook_annotation};
 use crate::Manifest;
 use crate::objects::is_same;
-use crate::objects::views::ObjectExt as _;
 
 /// The objects of a release, sorted by what they are for.
 #[derive(Debug, Default)]
@@ -48,7 +48,7 @@ pub fn take_old_hooks(old: &mut Vec<Manifest>, (ordinary, hooks): (&[Manifest], 
 
 /// Whether an object stays when its release no longer has it. Volumes and built-in objects have rules of their own.
 pub(crate) fn is_kept(object: &Manifest, role: impl FnOnce() -> Option<ObjectRole>) -> bool {
-    object.annotation("helm.sh/resource-policy").is_some_and(|policy| policy.trim().eq_ignore_ascii_case("keep"))
+    has_keep_policy(object)
         && !object.kind.starts_with("PersistentVolume")
         && !role().is_some_and(ObjectRole::is_built_in)
 }

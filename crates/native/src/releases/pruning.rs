@@ -9,16 +9,20 @@ pub(crate) const PROTECTION: &str = "`helm.sh/resource-policy: keep`, `argocd.ar
                                      and `kustomize.toolkit.fluxcd.io/prune: disabled`";
 const FLUX: &str = "kustomize.toolkit.fluxcd.io/prune";
 
+/// Whether Helm keeps an object.
+pub(super) fn has_keep_policy(object: &Manifest) -> bool {
+    object.annotation("helm.sh/resource-policy").is_some_and(|policy| policy.trim().eq_ignore_ascii_case("keep"))
+}
+
 /// Returns the tools that delete an object when it is no longer rendered.
 pub(crate) fn pruning_tools(object: &Manifest) -> Vec<&'static str> {
-    let is = |value: Option<&str>, word| value.is_some_and(|value| value.trim().eq_ignore_ascii_case(word));
     let options = object.annotation("argocd.argoproj.io/sync-options").unwrap_or_default();
     let has_option = |wanted| options.split(',').any(|option| option.trim() == wanted);
     let keeps = [
         // The second option counts when the release goes together with its Application.
         ("Argo CD", has_option("Prune=false") && has_option("Delete=false")),
         ("Flux", object.annotation(FLUX) == Some("disabled") || object.label(FLUX) == Some("disabled")),
-        ("Helm", is(object.annotation("helm.sh/resource-policy"), "keep")),
+        ("Helm", has_keep_policy(object)),
     ];
     keeps.into_iter().filter(|(_, keeps)| !keeps).map(|(tool, _)| tool).collect()
 }
