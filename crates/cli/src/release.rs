@@ -168,7 +168,7 @@ impl Release<'_> {
             return Ok(Rendered::failed(findings.map(Finding::from).collect()));
         }
         self.target.versions().map_err(|findings| Failure::findings(&findings))?;
-        let mut rendered = input.run(operation)?;
+        let mut rendered = input.run_with(operation, &self.sources.application)?;
         rendered.findings.extend(link_findings.into_iter().map(Finding::from));
         rendered.findings.extend(self.sources.pipe_findings());
         Ok(rendered)

@@ -60,6 +60,7 @@ pub fn all() -> impl Iterator<Item = Id> {
 pub const fn is_obstacle(kind: ConsequenceKind) -> bool {
     kind.may_lose_data()
         || matches!(kind, ConsequenceKind::NoQuorum | ConsequenceKind::PodsNotReady | ConsequenceKind::NoBackup)
+        || matches!(kind, ConsequenceKind::GeneratedSecret)
 }
 
 impl Id {

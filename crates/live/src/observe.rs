@@ -11,6 +11,7 @@ pub(crate) mod copies;
 pub(crate) mod exits;
 pub(crate) mod extensions;
 pub(crate) mod gather;
+pub(crate) mod helm_records;
 pub(crate) mod init_sql;
 pub(crate) mod integrity;
 pub(crate) mod inventory;

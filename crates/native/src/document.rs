@@ -6,7 +6,7 @@ use rqchart_core::kinds;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Document {
     /// The template that made it, without `.tera`: `templates/statefulset.yaml`. For an entry of `extraObjects` it is
-    /// `extraObjects/0.yaml`.
+    /// `extraObjects/0.yaml`, and for an [`Application`](crate::Application) it begins with `application/`.
     pub template: String,
     /// JSON pointer to the values that wrote the object: an entry of `extraObjects`, or the last of `patches` that
     /// changed it. Empty if it is what a template made.

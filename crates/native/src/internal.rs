@@ -1,5 +1,6 @@
 //! Items that only the other crates of this workspace use. They can change in any release.
 
+pub use crate::application::APPLICATION_FOLDER;
 pub use crate::diff::lines::{Change as LineChange, changes as changed_lines};
 pub use crate::findings::mark_free_text;
 pub use crate::install::connect::other_address::OtherAddress;

@@ -57,6 +57,7 @@
 //! | render the `spec` of a custom resource | [`render`]; [`cluster`] for functions of kustomize and similar tools |
 //! | change a setting in a file and keep its comments | [`values::edit()`] |
 //! | check manifests that another tool has changed | [`check::check_files`] |
+//! | add an application that Helm or kustomize has rendered | [`Application`] |
 //! | render your own chart | [`Chart::load`] or [`Chart::from_files`], [`Renderer`], [`Rendered::into_manifests`] |
 //! | render a values file that names its chart | [`Chart::load_for`] |
 //! | run all checks of `rqchart lint` | [`Input::run`] |
@@ -85,6 +86,7 @@
 #![deny(clippy::disallowed_methods)]
 #![warn(missing_debug_implementations)]
 
+mod application;
 pub mod chart;
 pub mod cluster;
 mod compat;
@@ -114,6 +116,7 @@ pub mod values;
 pub use rqchart_core;
 pub use rqchart_core::diagnostic::{Diagnostic, Finding, Findings};
 
+pub use application::Application;
 #[doc(inline)]
 pub use chart::Chart;
 #[cfg(feature = "package")]

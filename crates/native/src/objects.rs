@@ -37,6 +37,9 @@ pub(crate) const PAUSED: &str = "rqchart/paused";
 
 pub(crate) const BINDER_LABEL: &str = "rqchart/binds-claim";
 
+/// The label of the objects of an [`Application`](crate::Application), with the name of their release.
+pub(crate) const APPLICATION_LABEL: &str = "rqchart/application-of";
+
 /// A Kubernetes object, with its source.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Manifest {
@@ -117,6 +120,18 @@ impl Manifest {
     /// Returns whether it is an entry of `extraObjects`.
     pub fn is_extra(&self) -> bool {
         self.path.starts_with("/extraObjects/")
+    }
+
+    /// Returns the release that has got it as a part of an [`Application`](crate::Application).
+    #[doc(hidden)] // for rqchart-live and the program
+    pub fn application_of(&self) -> Option<&str> {
+        self.label(APPLICATION_LABEL)
+    }
+
+    /// Returns whether it is a part of an [`Application`](crate::Application), which another tool has rendered.
+    #[doc(hidden)] // for rqchart-live and the program
+    pub fn is_prerendered(&self) -> bool {
+        self.application_of().is_some()
     }
 
     /// Returns whether its template has the name of a built-in one, so that it is a part of the database.

@@ -103,6 +103,8 @@ const EFFECTS: Readonly<Record<ConsequenceKind, string>> = {
   "volume-pruned": "lets a tool delete a disk",
   "application-removed": "removes the application",
   "resource-pruned": "removes an object that may have data",
+  "generated-secret": "replaces a generated secret",
+  "secret-looks-generated": "replaces a secret that looks generated",
 };
 
 const MAX_EFFECTS = 2;

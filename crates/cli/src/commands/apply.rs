@@ -175,7 +175,7 @@ impl ApplyArgs {
         let source = self.template_source(releases, &release);
         let mut desired =
             Desired::from_rendered(name, rendered, &release.renderer, &release.layers)?.with_source(source);
-        if let Some(source) = releases.recorded_source(&release, self.values.files.last().map(String::as_str)) {
+        if let Some(source) = releases.recorded_source(&release) {
             desired = desired.with_chart_source(&source);
         }
         Ok(Some(if self.run_hooks { desired.with_upgrade_hooks() } else { desired }))
@@ -187,8 +187,9 @@ impl ApplyArgs {
         if !releases.sources.reuses() {
             return template_command(&arguments, &self.values, SecretSearch::Wide);
         }
-        // No command can name the chart of a revision.
-        if !release.names_chart() && *release.chart() != Chart::embedded() {
+        // No command can name the chart or the manifests of a revision.
+        let has_stored_chart = !release.names_chart() && *release.chart() != Chart::embedded();
+        if has_stored_chart || !releases.sources.application.is_empty() {
             return Source::Unknown;
         }
         // The reused values are in no file, so a flag has all values, and another one the chart.

@@ -62,6 +62,7 @@ pub(crate) fn run(args: &TestArgs) -> Result<Verdict, Failure> {
         let mut trial = cluster.prepare_trial(&release.renderer, release.values().values()).await?;
         trial.allow = allow::obstacles(&args.allow);
         report::note(&format!("testing with the release {} in {}", trial.release, cluster.namespace()));
+        trial.left_out.extend((!releases.sources.application.is_empty()).then(|| "the manifests of -f".to_owned()));
         if !trial.left_out.is_empty() {
             report::note(&format!("the test leaves out {}", trial.left_out.join(", ")));
         }

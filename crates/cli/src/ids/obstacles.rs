@@ -79,4 +79,9 @@ pub(super) const ALL: &[Row] = &[
         "The release has a chart of its own, and this run with `--strict` would replace it by the built-in one. That deletes the application.",
         "Add the line in the message to the values file: docs/packages.md. To keep only the database, add `--allow dropped-chart`.",
     ),
+    (
+        "dropped-manifests",
+        "The last run has got the application as manifests with `-f`, and this one has none, as after a failed `helm template`. That would delete the application.",
+        "Correct the command that renders them: docs/shipping.md. `--reuse-values` keeps the stored manifests. To keep only the database, add `--allow dropped-manifests`.",
+    ),
 ];

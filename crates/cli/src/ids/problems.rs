@@ -360,6 +360,11 @@ pub(super) const WARNINGS: &[Row] = &[
         "A workload of the application, or one of its hooks, can't start or has failed. The database may still be healthy.",
         "Run the printed command. Then correct the chart or its values, or run `rqchart rollback`: docs/shipping.md.",
     ),
+    (
+        "helm-record-left",
+        "rqchart has taken objects over from Helm, but Helm still lists their release. `helm uninstall` would delete them.",
+        "Run the printed command. It deletes only the Secrets with Helm's record.",
+    ),
     ("backup-suspended", "The schedule of backup.scheduled is paused.", "Set backup.scheduled.suspend to false."),
     ("certificate-expires", "A certificate expires within a week.", "Renew it: docs/certificates.md."),
     (

@@ -17,6 +17,8 @@ pub(crate) type TextFile = (String, String);
 pub(crate) enum Content {
     /// Values files, from the lowest layer to the highest.
     Values(Vec<File>),
+    /// Values files, and files with the manifests of their application.
+    Release(Vec<File>),
     /// A chart with values of its own.
     Chart(PathBuf, Box<Chart>),
     /// Files with Kubernetes objects that are applied together, and the folder that has all of them.
@@ -55,7 +57,7 @@ impl Content {
         match contents.iter().filter(|(_, bytes)| is_manifests(bytes)).count() {
             0 => Ok(Self::Values(contents)),
             count if count == contents.len() => Self::manifests(contents, None),
-            _ => Err(Failure::new(format!("{name}: some of these files are values, and some are manifests"))),
+            _ => Ok(Self::Release(contents)),
         }
     }
 

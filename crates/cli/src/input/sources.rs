@@ -1,12 +1,11 @@
-//! The sources of values that the value flags name: presets, a link, files and `--set` flags.
+//! The sources that the value flags name: presets, a link, files and `--set` flags. Files with manifests are the application.
 
-use rqchart::Chart;
-use rqchart::Target;
 use rqchart::chart::examples;
 use rqchart::input::CHART_VALUES;
 use rqchart::link::{self, State};
 use rqchart::values::Merged;
 use rqchart::values::{self, Layer};
+use rqchart::{Application, Chart, Target};
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use rqchart_core::rules::elsewhere::EMPTY_INPUT;
 use serde_json::Value;
@@ -24,7 +23,9 @@ pub(crate) struct Sources<'a> {
     presets: Vec<(String, &'static str)>,
     /// The link's state, and its values as text.
     link: Option<Result<(State, String), Box<Diagnostic>>>,
-    files: Vec<Vec<u8>>,
+    /// The names and the contents of the values files.
+    files: Vec<(&'a str, Vec<u8>)>,
+    pub(crate) application: Application,
     /// For each `--set-file` the files that it names.
     set_files: Vec<Vec<Vec<u8>>>,
     /// The names of the pipes that were empty.
@@ -48,7 +49,14 @@ impl<'a> Sources<'a> {
             }
             content.unwrap_or_default()
         };
-        let files = args.files.iter().map(|name| read(name)).collect();
+        let (mut files, mut application) = (Vec::new(), Application::default());
+        for name in &args.files {
+            let bytes = read(name);
+            match str::from_utf8(&bytes) {
+                Ok(text) if Application::accepts(text) => application.add(display_name(name), text),
+                _ => files.push((display_name(name), bytes)),
+            }
+        }
         let preset = |name: &String| Ok((format!("--preset {name}"), example(name)?));
         let presets = args.presets.iter().map(preset).collect::<Result<_, Failure>>()?;
         let set_file_paths = args.set_file.iter().map(|argument| values::set_file_paths(argument));
@@ -60,7 +68,7 @@ impl<'a> Sources<'a> {
         };
         let link = args.from_link.as_ref().map(open);
         if failures.is_empty() {
-            return Ok(Self { args, reused: None, presets, link, files, set_files, empty_pipes });
+            return Ok(Self { args, reused: None, presets, link, files, application, set_files, empty_pipes });
         }
         Err(Failure::list(&failures))
     }
@@ -110,8 +118,7 @@ impl<'a> Sources<'a> {
         layers.extend(presets.iter().map(|(name, text)| Layer::File { name, text: text.as_bytes() }));
         let link = link.iter().flatten();
         layers.extend(link.map(|(_, text)| Layer::File { name: "--from-link", text: text.as_bytes() }));
-        let files = args.files.iter().zip(files);
-        layers.extend(files.map(|(name, text)| Layer::File { name: display_name(name), text }));
+        layers.extend(files.iter().map(|(name, text)| Layer::File { name, text }));
         layers.extend(args.set_json.iter().map(|set| Layer::SetJson(set)));
         layers.extend(args.set.iter().map(|set| Layer::Set(set)));
         layers.extend(args.set_string.iter().map(|set| Layer::SetString(set)));
@@ -129,13 +136,27 @@ impl Sources<'_> {
         self.reused = Some(rqchart::yaml_document(values));
     }
 
+    /// Takes the manifests that the release has, unless `-f` has others, or an empty file in their place.
+    pub(crate) fn reuse_application(&mut self, stored: Application) {
+        let has_empty_file = self.files.iter().any(|(_, text)| text.trim_ascii().is_empty());
+        if self.application.is_empty() && !has_empty_file && !stored.is_empty() {
+            report::note("reusing the application's manifests");
+            self.application = stored;
+        }
+    }
+
+    /// Returns the name of the last values file.
+    pub(crate) fn last_file(&self) -> Option<&str> {
+        self.files.last().map(|(name, _)| *name)
+    }
+
     pub(crate) fn reuses(&self) -> bool {
         self.reused.is_some()
     }
 
     /// Returns whether a file of `-f` sets a value, or tries to.
     pub(crate) fn has_file_with_content(&self) -> bool {
-        self.files.iter().any(|text| Self::has_content(&[Layer::File { name: "", text }]))
+        self.files.iter().any(|(_, text)| Self::has_content(&[Layer::File { name: "", text }]))
     }
 
     /// Returns whether any source sets a value, or tries to.

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use rqchart::internal::APPLICATION_FOLDER;
 use rqchart::{bundle, objects};
 use rqchart_core::topology::Topology;
 
@@ -109,7 +110,7 @@ impl<'a> ReleaseFolder<'a> {
     /// Returns the paths in this folder where rqchart writes manifests, in order.
     fn files(&self) -> Vec<String> {
         let mut files = Vec::new();
-        let mut folders = vec!["extraObjects".to_owned(), TEMPLATES.to_owned()];
+        let mut folders = ["extraObjects", APPLICATION_FOLDER, TEMPLATES].map(str::to_owned).to_vec();
         while let Some(folder) = folders.pop() {
             for entry in fs::read_dir(self.dir.join(&self.path).join(&folder)).into_iter().flatten().flatten() {
                 let list = if entry.file_type().is_ok_and(|it| it.is_dir()) { &mut folders } else { &mut files };
@@ -146,6 +147,9 @@ impl<'a> ReleaseFolder<'a> {
         source.split_once('/').filter(|(_chart, template)| *template == path)?;
         let manifests = objects::parse_text("", &text).ok()?;
         let object = manifests.first()?;
+        if let Some(release) = object.application_of() {
+            return Some((release.to_owned(), object.namespace.clone()));
+        }
         let label = |name: &str| object.text(&format!("/metadata/labels/app.kubernetes.io~1{name}")).map(str::to_owned);
         label("managed-by").filter(|tool| tool == "rqchart")?;
         Some((label("instance")?, object.namespace.clone()))

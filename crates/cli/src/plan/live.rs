@@ -62,6 +62,11 @@ pub(crate) fn objects(
     for kinds in std::iter::once(built_in).chain(optional.into_iter().map(|kind| vec![kind])) {
         found.read(release.kubectl, kinds, &["-n", &release.namespace, "-l", &selector])?;
     }
+    if new.iter().any(Manifest::is_prerendered) {
+        let (mut application, selector) = (LiveObjects::default(), inventory::application_selector(&release.name));
+        application.read(release.kubectl, found.listed.clone(), &["-n", &release.namespace, "-l", &selector])?;
+        found.add(application.objects, application.forbidden);
+    }
     if let Some(Forbidden { kind, reason }) = found.forbidden.iter().find(|it| REQUIRED.contains(&it.kind.as_str())) {
         return Err(Failure::new(format!("a plan needs the {kind} objects, but they can't be read: {reason}")));
     }

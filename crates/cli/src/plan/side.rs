@@ -25,7 +25,7 @@ use crate::report;
 
 /// One side of a plan as it was read. The type is detected from the content.
 pub(crate) enum Side {
-    /// Values files. There are none if all values come from flags.
+    /// Values files, and those with their application. There are none if all values come from flags.
     Values(Vec<File>),
     /// A chart with values of its own. One in a registry isn't read yet.
     Chart(PathBuf, Option<Box<Chart>>),
@@ -131,7 +131,7 @@ impl Side {
             return Ok(Self::Chart(name.into(), None));
         }
         Ok(match Content::read(name)? {
-            Content::Values(files) => Self::Values(files),
+            Content::Values(files) | Content::Release(files) => Self::Values(files),
             Content::Chart(path, chart) => Self::Chart(path, Some(chart)),
             Content::Manifests(files, folder) => {
                 let applied = match folder {

@@ -32,16 +32,17 @@ impl Releases<'_> {
         }
         let values = current.values_for(self.single(None)?.chart());
         self.sources.reuse(&values);
+        self.sources.reuse_application(current.application());
         Ok(())
     }
 
     /// Returns the value of the key `chart` that would name a release's chart in its last values file.
-    pub(crate) fn recorded_source(&self, release: &Release<'_>, file: Option<&str>) -> Option<String> {
+    pub(crate) fn recorded_source(&self, release: &Release<'_>) -> Option<String> {
         match &release.chart_source {
             // A pipe has no path that works again.
             Some(ChartReference::Path(path)) if !path.is_file() && !path.is_dir() => None,
             Some(ChartReference::Path(path)) => {
-                let folder = resolve_path(Path::new(""), Path::new(file.unwrap_or_default()));
+                let folder = resolve_path(Path::new(""), Path::new(self.sources.last_file().unwrap_or_default()));
                 let path = relative_path(&resolve_path(path, Path::new("")), &folder);
                 Some(if path.as_os_str().is_empty() { ".".to_owned() } else { path.display().to_string() })
             }

@@ -206,7 +206,7 @@ impl Cluster {
     async fn plan_change(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
         let history = self.own_history(&desired.release).await?;
         change::check_request(desired, self.namespace(), &history)?;
-        let desired = &desired.clone().with_kept_sizes(&history);
+        let desired = &desired.clone().with_kept_sizes(&history).without_idle_changes(&history);
         change::decide(desired, options, Box::pin(self.gather_facts(desired, options, history)).await?)
     }
 }

@@ -5,13 +5,13 @@ mod notes;
 
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::batch::v1::CronJob;
-use k8s_openapi::api::core::v1::PersistentVolumeClaim;
+use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
 use kube::api::DeleteParams;
 use rqchart::Manifest;
 use rqchart::internal::ownership::Standing;
-use rqchart::internal::parts::{Hook, has_hook_annotation};
+use rqchart::internal::parts::{Hook, ObjectRole, Roles, has_hook_annotation};
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::plan::inventory::{is_claim_of, named_by_scripts};
+use rqchart::plan::inventory::{application_selector, is_claim_of, named_by_scripts};
 use rqchart_core::plan::{Set, SetRole};
 use serde_json::json;
 
@@ -31,7 +31,7 @@ pub struct Deletion {
     pub deleted: Vec<String>,
     /// Whether the database is stored in the pods, so that it is deleted whichever claims stay.
     pub is_ephemeral: bool,
-    /// The objects that stay: claims and volumes, and those that others need or that contain objects of others.
+    /// The objects that stay: claims and volumes, Secrets that are hooks, and those that others need or that contain objects of others.
     pub kept: Vec<String>,
     /// A sentence for the objects that stay because somebody else owns or uses them.
     pub shared: Vec<String>,
@@ -184,13 +184,18 @@ impl Cluster {
         if with_volumes && !of_kind(&found.objects, "PersistentVolumeClaim").is_empty() {
             self.api.list::<CronJob>("").await?; // it must be known whether another release keeps its backups there
         }
+        let roles = Roles::read(&found.objects);
+        let is_for_database = |object: &Manifest| roles.get(object).is_some_and(ObjectRole::is_built_in);
         let jobs = self.helper_jobs(&found.ownership).await?;
         let (mut deleted, mut kept, mut of_others) = (Vec::new(), Vec::new(), found.foreign.clone());
-        for object in found.objects.iter().chain(&jobs).chain(&found.claims).filter(|it| !hooks.runs_last(it)).cloned()
-        {
+        let mut secrets = permitted(self.api.list::<Secret>(&application_selector(release)).await)?.unwrap_or_default();
+        secrets.retain(|secret| is_hook_secret(secret) && found.find(secret).is_none());
+        let objects = found.objects.iter().chain(&jobs).chain(&secrets).chain(&found.claims);
+        for object in objects.filter(|it| !hooks.runs_last(it)).cloned() {
             let contains_others = matches!(object.known_kind(), "Namespace" | "CustomResourceDefinition");
+            let belongs_to_data = is_volume(&object) || is_hook_secret(&object) && !is_for_database(&object);
             match found.ownership.judge(&object) {
-                _ if contains_others || is_volume(&object) && !with_volumes => kept.push(object),
+                _ if contains_others || belongs_to_data && !with_volumes => kept.push(object),
                 Standing::Own => deleted.push(object),
                 standing => {
                     of_others.push((object.clone(), standing));
@@ -287,4 +292,9 @@ impl Cluster {
 
 fn is_volume(object: &Manifest) -> bool {
     matches!(object.known_kind(), "PersistentVolumeClaim" | "PersistentVolume")
+}
+
+/// Helm keeps such a Secret, so charts use it for the keys of their data.
+fn is_hook_secret(object: &Manifest) -> bool {
+    object.is_kind("Secret") && has_hook_annotation(object)
 }

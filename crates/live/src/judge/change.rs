@@ -22,6 +22,7 @@ mod options;
 pub(crate) mod others;
 mod outdated_pods;
 mod planner;
+mod prerendered;
 mod put_back;
 pub(crate) mod reinstall;
 pub(crate) mod resume;
@@ -32,7 +33,7 @@ mod warnings;
 use rqchart::Target;
 use rqchart::internal::parts::ApplicationChange;
 use rqchart::plan::{Options, plan_with};
-use rqchart_core::plan::{ObjectRef, Plan, Source, Sources};
+use rqchart_core::plan::{ConsequenceKind, ObjectRef, Plan, Source, Sources};
 
 use crate::connect::kubernetes::of_kind;
 use crate::error::{Error, Result};
@@ -51,7 +52,8 @@ pub use resume::Unfinished;
 
 /// Fails if the manifests are for another namespace, or an interrupted run must be finished first.
 pub(crate) fn check_request(desired: &Desired, namespace: &str, history: &[Revision]) -> Result<()> {
-    let sets = of_kind(&desired.objects, "StatefulSet");
+    let mut sets = of_kind(&desired.objects, "StatefulSet");
+    sets.retain(|set| !set.is_prerendered());
     if let Some(other) = sets.iter().filter_map(|set| set.namespace.as_deref()).find(|it| *it != namespace) {
         return Err(Error::refused(format!("the manifests are for the namespace {other}, and not for {namespace}")));
     }
@@ -92,6 +94,7 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
     warnings.extend(dropped_chart.clone().ok().flatten());
     let unloaded = backups::check_unloaded(&facts);
     warnings.extend(unloaded.clone().ok().flatten());
+    let dropped_manifests = prerendered::check_dropped(&facts.history, desired);
 
     let paused = application::others::check(&request, &plan, &mut warnings);
 
@@ -99,6 +102,7 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
     change.warnings.extend(warnings);
     change.refuse(paused);
     change.refuse(dropped_chart.err());
+    change.refuse(dropped_manifests);
     add_refusals(&mut change, unloaded.err(), first_backup);
     Ok(change)
 }
@@ -139,6 +143,8 @@ fn add_refusals(change: &mut Change, unloaded: Option<Obstacle>, first_backup: R
         .last()
         .is_some_and(|it| matches!(it.status, RevisionStatus::Failed | RevisionStatus::Unfinished));
     let mut obstacles = obstacle::find(&change.plan, !change.kind.works_during_outage() && !follows_failure);
+    // Going back restores the value that this version has worked with.
+    obstacles.retain(|it| !(change.desired.intent.is_rollback() && it.id == ConsequenceKind::GeneratedSecret.name()));
     obstacles.extend(unloaded.into_iter().chain(first_backup.clone().err()));
     change.first_backup = first_backup.unwrap_or_default();
     let new_cluster = change.first_backup.as_ref().filter(|_| change.is_install());

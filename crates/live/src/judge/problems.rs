@@ -142,6 +142,7 @@ pub enum ProblemKind {
     RowsDiffer,
     CannotCatchUp,
     LoginRefused,
+    HelmRecordLeft,
 }
 
 impl Problem {

@@ -133,6 +133,11 @@ impl Revision {
         (objects, hooks)
     }
 
+    /// Returns the objects and hooks that it has got as manifests.
+    pub(crate) fn prerendered(&self) -> Vec<Manifest> {
+        self.objects().into_iter().chain(self.hooks()).filter(Manifest::is_prerendered).collect()
+    }
+
     /// Returns the name and the version of its chart, as Helm writes them: `shop-1.2.0`.
     pub fn chart_label(&self) -> Option<String> {
         let built_in = || self.objects().iter().find(|it| runs_rqlite(it))?.label("helm.sh/chart").map(str::to_owned);

@@ -11,6 +11,7 @@ use crate::error::Result;
 use crate::observe::certificates::PodTls;
 use crate::observe::client_load::ClientLoad;
 use crate::observe::gather::{Depth, LiveObservation};
+use crate::observe::helm_records::HelmRecord;
 use crate::observe::observation::{BackupFault, Backups};
 use crate::observe::old_upload::OldUpload;
 use crate::observe::release_objects::{ForeignAddress, ReleaseObjects, stub};
@@ -39,6 +40,7 @@ pub(crate) struct StatusFacts {
     pub(crate) hazards: Vec<Hazard>,
     pub(crate) workloads: Workloads,
     pub(crate) foreign_address: Option<ForeignAddress>,
+    pub(crate) helm_records: Vec<HelmRecord>,
 }
 
 impl Release {
@@ -54,7 +56,19 @@ impl Release {
         pods.retain(|pod| current.seen.pod(&pod.name).is_some_and(|it| it.has_lost_its_kubelet || !it.is_unreachable));
         let is_uploading = |set| PodView::template_of(set).containers().any(|it| it.flag("auto-backup").is_some());
         let uploads = current.sets.iter().any(is_uploading);
-        let (tls, upload_faults, outdated, old_uploads, load, closed, foreign_address, workloads, hazards) = tokio::join!(
+        let own_history = if objects.owner.is_none() { history.as_slice() } else { &[] };
+        let (
+            tls,
+            upload_faults,
+            outdated,
+            old_uploads,
+            load,
+            closed,
+            foreign_address,
+            workloads,
+            hazards,
+            helm_records,
+        ) = tokio::join!(
             Box::pin(self.certificates(&current.pods, Some(&current.seen))),
             Box::pin(self.upload_faults(&current)),
             Box::pin(self.outdated_files(&pods, &objects.live)),
@@ -62,8 +76,9 @@ impl Release {
             Box::pin(self.client_load(&current)),
             Box::pin(self.closed_services(&objects)),
             Box::pin(objects.foreign_address(&self.api)),
-            Box::pin(self.workloads(if objects.owner.is_none() { &history } else { &[] })),
-            schema::hazards(&current)
+            Box::pin(self.workloads(own_history)),
+            schema::hazards(&current),
+            Box::pin(self.helm_records(own_history))
         );
         if closed.iter().any(|service| Reason::of(service) == Some(Reason::AwaitingData)) {
             current.seen.awaited_backup = history.last().and_then(Revision::awaited_backup).map(str::to_owned);
@@ -85,6 +100,7 @@ impl Release {
             hazards,
             workloads,
             foreign_address,
+            helm_records,
         })
     }
 

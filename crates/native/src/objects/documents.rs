@@ -46,7 +46,7 @@ pub(super) fn read_lazily(text: &str) -> impl Iterator<Item = Result<Located, Bo
 }
 
 /// Returns whether the first document that isn't empty has one of these keys.
-pub(super) fn has_key(text: &str, keys: &[&str]) -> bool {
+pub(crate) fn has_key(text: &str, keys: &[&str]) -> bool {
     let mut repeated = 0;
     // A broken document says nothing about the others.
     parts(text).find_map(|part| yaml::has_key(part.text, keys, &mut repeated).ok().flatten()).unwrap_or(false)

@@ -8,8 +8,9 @@ mod restrictions;
 mod waiting;
 
 use rqchart_core::internal::{ApplicationSteps, PlannedHook, PlannedHooks};
-use rqchart_core::plan::{Fate, ObjectChange, ObjectRef, Plan, SetRole};
+use rqchart_core::plan::{Concern, Fate, ObjectChange, ObjectRef, Plan, SetRole};
 
+use super::judge::generated_secrets;
 use super::read::ownership::is_same;
 use super::{Scope, differences, state};
 use crate::Manifest;
@@ -56,6 +57,15 @@ impl ApplicationChange<'_> {
             note: String::new(),
         };
         PlannedHooks { event: event.to_owned(), hooks: hooks.into_iter().map(planned).collect() }
+    }
+
+    /// Returns a concern for each Secret that loses a generated value, because it is a hook that the steps create again.
+    pub fn replaced_secrets(self, steps: &ApplicationSteps, old_hooks: &[Manifest]) -> Vec<Concern> {
+        let is_due = |hook: &&Manifest| steps.events().flat_map(|it| &it.hooks).any(|it| hook.is_named_by(&it.object));
+        let concern =
+            |hook: &Manifest| generated_secrets::concern(old_hooks.iter().find(|old| is_same(old, hook))?, hook);
+        let lasting = self.hooks.iter().filter(|hook| !Hook(hook).has_policy("hook-succeeded"));
+        lasting.filter(is_due).filter_map(concern).collect()
     }
 
     /// Returns the held objects and the others, for the old and the new side.

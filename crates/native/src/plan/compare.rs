@@ -3,6 +3,7 @@
 pub(super) mod amounts;
 mod display;
 pub(super) mod fields;
+pub(super) mod generated;
 mod immutable;
 pub(super) mod readers;
 

@@ -5,6 +5,7 @@
 mod application;
 pub(super) mod cluster;
 mod effects;
+pub(super) mod generated_secrets;
 mod hazards;
 mod left_claims;
 mod lint;
@@ -48,7 +49,9 @@ pub(super) fn run(mut changes: Changes<'_>) -> Judgement<'_> {
     }));
     concerns.extend(changes.objects.iter().filter_map(job_runs));
     concerns.extend(changes.objects.iter().filter_map(unknown_strategy));
-    concerns.extend(application::concerns(&changes));
+    let generated = generated_secrets::concerns(&changes);
+    concerns.extend(application::concerns(&changes, &generated));
+    concerns.extend(generated);
     concerns.extend(pruning::concerns(&changes));
     concerns.extend(changes.only_labelled.iter().map(|object| (*object, stays(object))));
     releases::split(changes, concerns)

@@ -40,8 +40,9 @@ pub(super) fn plan(change: ApplicationChange<'_>, old_hooks: &[Manifest], planne
     } else {
         ApplicationSteps::default()
     };
+    steps.concerns = change.replaced_secrets(&steps, old_hooks);
     if is_helm {
-        plan.consequences.extend(steps.consequences());
+        steps.add_consequences(&mut plan);
     } else {
         if steps.events().next().is_some() {
             let held = change.waiting_objects(&plan.objects, &steps.before.event);
@@ -69,10 +70,11 @@ fn without_hooks(Sources { old, new }: Sources) -> Sources {
 }
 
 /// Whether some manifests are one release, so that its hooks can be told from those of other applications.
-pub(super) fn is_one_release(objects: &[Manifest], hooks: &[Manifest]) -> bool {
+pub(super) fn is_one_release<'a>(objects: &[Manifest], hooks: &'a [Manifest]) -> bool {
     let mut databases: Vec<_> =
         objects.iter().filter(|it| is_database(it)).map(|it| (&it.namespace, it.release())).collect();
     databases.dedup();
     let [(_, release)] = databases[..] else { return false };
-    hooks.iter().all(|hook| hook.is_extra() || hook.release().is_none_or(|label| Some(label) == release))
+    let owner = |hook: &'a Manifest| hook.application_of().or(hook.release());
+    hooks.iter().all(|hook| hook.is_extra() || owner(hook).is_none_or(|label| Some(label) == release))
 }

@@ -3,6 +3,7 @@
 //! The built-in chart with typed values can't make these mistakes. The checks are for edited charts, patches and objects
 //! that users add.
 
+mod application;
 mod checker;
 mod clients;
 pub(crate) mod finished;
@@ -28,6 +29,7 @@ use checker::{Checker, ObjectFinding};
 use outside::{ExternalNames, Outside};
 
 pub use crate::compat::check;
+pub(crate) use application::application_findings;
 pub use finished::{Finished, check_files};
 pub(crate) use finished::{MaskedFinding, check_objects};
 
@@ -60,9 +62,7 @@ pub(super) fn findings_with(
         for manifest in manifests.iter().filter(|it| it.is_from_built_in_template() && !it.path.is_empty()) {
             checker.check_patched_fields(manifest);
         }
-        if topology.network_policy.as_ref().is_some_and(|policy| !policy.clients.is_empty()) {
-            checker.check_own_clients(manifests);
-        }
+        checker.check_own_clients(manifests, topology);
         checker.findings.extend(hooks::annotation_findings(manifests).into_iter().map(ObjectFinding::complete));
     }
     let findings = checker.findings.into_iter().map(ObjectFinding::with_subject);

@@ -52,7 +52,7 @@ pub(super) fn check(
                 }
                 Ok((pruning_notes(texts.iter().map(|(_, text)| *text)), findings, uploads, Some(finished)))
             }
-            Content::Chart(..) => unreachable!("`read` refuses them"),
+            Content::Chart(..) | Content::Release(_) => unreachable!("`read` refuses them"),
         }
     };
     let results = report::while_working("Checking the files", || parallel::map(&contents, check_file));
@@ -126,6 +126,7 @@ fn refuse_unusable(args: &LintArgs, name: &str, content: Content) -> Result<Cont
         Content::Manifests(files, _) if !files.iter().any(|(_, text)| objects::is_manifests(text)) => {
             format!("is a folder with values: name its files, such as {}", folder.join("*.yaml").display())
         }
+        Content::Release(_) => "has both values and manifests: give the manifests with -f".to_owned(),
         Content::Manifests(..) if !args.values.is_empty() => {
             "consists of manifests, so value flags can't change it".to_owned()
         }

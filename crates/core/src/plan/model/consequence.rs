@@ -187,6 +187,8 @@ kinds! {
     VolumePruned "volume-pruned" Dangerous "A volume is no longer rendered, and nothing keeps Argo CD, Flux or Helm from deleting it. Or a StatefulSet is removed that deletes its PVCs."
     ApplicationRemoved "application-removed" NeedsSteps "The release loses its chart, or all workloads of its application."
     ResourcePruned "resource-pruned" NeedsSteps "A custom resource is no longer rendered. Its controller may delete data with it."
+    GeneratedSecret "generated-secret" Dangerous "The application's manifests replace a key or password that looks generated. The application may lose access to its data."
+    SecretLooksGenerated "secret-looks-generated" Safe "A Secret of extraObjects or of Helm gets another value that looks generated. That is a mistake if a chart generates it at each rendering."
 }
 
 impl ConsequenceKind {

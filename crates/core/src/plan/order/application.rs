@@ -4,7 +4,9 @@ use std::cmp::Reverse;
 
 use super::late_deletions;
 use crate::plan::model::role::ObjectRole;
-use crate::plan::{Action, Condition, Consequence, ConsequenceKind, Fate, KubeContext, ObjectRef, Plan, Set, Step};
+use crate::plan::{
+    Action, Concern, Condition, Consequence, ConsequenceKind, Fate, KubeContext, ObjectRef, Plan, Set, Step,
+};
 
 /// A Helm hook that a change runs.
 #[derive(Debug, Clone)]
@@ -47,12 +49,14 @@ pub struct ApplicationSteps {
     pub renamed: Vec<ObjectRef>,
     /// The hooks that run after that.
     pub after: Vec<PlannedHooks>,
+    /// What the objects of these hooks do when they replace earlier ones.
+    pub concerns: Vec<Concern>,
 }
 
 impl ApplicationSteps {
     /// Adds them to a plan. Returns how many of its last steps they are.
     pub fn add_to(mut self, plan: &mut Plan) -> usize {
-        plan.consequences.extend(self.consequences());
+        self.add_consequences(plan);
         let mut steps = self.preparation();
         let mut deletions = Vec::new();
         if self.held.as_ref().is_some_and(|held| !held.steps.is_empty()) || !self.awaited.is_empty() {
@@ -100,8 +104,18 @@ impl ApplicationSteps {
         [&self.before].into_iter().chain(&self.after).filter(|event| !event.hooks.is_empty())
     }
 
+    /// Adds the consequences of the hooks to a plan.
+    pub fn add_consequences(&self, plan: &mut Plan) {
+        plan.consequences.extend(self.consequences());
+        for consequence in self.concerns.iter().map(Concern::consequence) {
+            plan.verdict = plan.verdict.max(consequence.verdict);
+            let position = plan.consequences.iter().take_while(|it| it.verdict >= consequence.verdict).count();
+            plan.consequences.insert(position, consequence);
+        }
+    }
+
     /// Returns a consequence for each hook that runs a pod.
-    pub fn consequences(&self) -> Vec<Consequence> {
+    fn consequences(&self) -> Vec<Consequence> {
         let (id, mut found) = (ConsequenceKind::HookRuns, Vec::new());
         for PlannedHooks { event, hooks } in self.events() {
             for PlannedHook { object, note, .. } in hooks.iter().filter(|hook| hook.runs) {

@@ -6,7 +6,7 @@ use rqchart::import::manifests::convert;
 use rqchart::internal::ownership::Standing;
 use rqchart::internal::parts::ObjectRole;
 use rqchart::plan::{plan_direct, state};
-use rqchart::{Chart, Manifest, Target, render, yaml_document};
+use rqchart::{Application, Chart, Manifest, Target, render, yaml_document};
 use rqchart_core::diagnostic::is_within;
 use rqchart_core::plan::{Fate, ObjectChange, SetRole};
 use rqchart_core::release::KubeVersion;
@@ -34,9 +34,15 @@ pub struct CurrentValues {
     /// Where they come from, in words: `revision 3`.
     pub origin: String,
     stored_chart: Option<StoredChart>,
+    prerendered: Vec<Manifest>,
 }
 
 impl CurrentValues {
+    /// Returns the manifests that the release has got with [`Desired::render_with`](crate::Desired::render_with). They aren't among its values.
+    pub fn application(&self) -> Application {
+        Application::from_release("--reuse-values", &self.prerendered)
+    }
+
     /// Returns the chart that has rendered the release, if [`Desired::with_chart`](crate::Desired::with_chart) has stored it. `None`
     /// for the built-in chart.
     ///
@@ -160,7 +166,7 @@ fn choose(
         .notes
         .iter()
         .fold("the objects in the cluster".to_owned(), |text, note| format!("{}. {note}", text.trim_end_matches('.')));
-    let current = CurrentValues { values: imported.values, origin, stored_chart: None };
+    let current = CurrentValues { values: imported.values, origin, stored_chart: None, prerendered: Vec::new() };
     changes(&without_new_alert(rendered.objects(), live)).iter().find_map(difference).map_or(Ok(current), Err)
 }
 
@@ -216,7 +222,12 @@ fn with_changes(revision: &Revision, changes: &[ObjectChange], live: &[Manifest]
         origin = format!("{origin}, with the {replicas} replicas that {} has now", set.name);
     }
     let stored_chart = revision.chart.clone().map(|chart| chart.with_unchanged_defaults(&values, &revision.values));
-    Some(CurrentValues { values, origin, stored_chart })
+    Some(CurrentValues { values, origin, stored_chart, prerendered: reusable_manifests(revision) })
+}
+
+/// The manifests in a copied revision still lead to the database of the other namespace, and only their renderer can correct that.
+fn reusable_manifests(revision: &Revision) -> Vec<Manifest> {
+    if revision.copied_from.is_none() { revision.prerendered() } else { Vec::new() }
 }
 
 /// Describes a change that would undo something.

@@ -19,6 +19,7 @@ use crate::judge::change::facts::{Data, Facts, Start};
 use crate::judge::change::{ApplyOptions, Desired, backups, others, reinstall};
 use crate::observe::gather::Depth;
 use crate::observe::gather::objects::was_made_for;
+use crate::observe::helm_records::HelmRecord;
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::release_objects::{ForeignAddress, foreign_address, requirements_of, stub, users_secret};
 use crate::observe::revision::{Revision, applied_by, last_working_database};
@@ -61,6 +62,10 @@ impl Cluster {
             warnings.push(format!(
                 "this removes the marks of {owner}. If it still knows the release, it can change or delete it"
             ));
+            warnings.extend(HelmRecord::from_marks(&found.objects).iter().map(|record| {
+                let command = record.delete_command(&self.commands(release));
+                format!("{}. After this change, delete only that record: {command}", record.risk())
+            }));
             takeover::forget_owner(&mut found, &planned);
         }
         let storage = self.read_storage(release, &found, &planned, &mut warnings).await?;

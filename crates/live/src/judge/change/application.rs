@@ -91,6 +91,8 @@ impl<'a> ApplicationPart<'a> {
             steps = self.steps();
         }
         let sides = self.request.sides();
+        let live_hooks: Vec<_> = facts.hook_objects.iter().filter_map(|(_, live)| live.clone()).collect();
+        steps.concerns = sides.replaced_secrets(&steps, &live_hooks);
         sides.plan_application(&self.held, &mut steps, &|old, new, scope| self.request.planner.plan(old, new, scope));
         let mut temporary = Vec::new();
         if let Some(held) = &mut steps.held {

@@ -44,7 +44,7 @@ fn warning(history: &[Revision], desired: &Desired, target: &Target) -> Option<S
         !others.iter().any(|it| it.name == object.name && it.group_kind().is(object.group_kind()))
     };
     let mut deleted = last.objects_and_hooks().0;
-    deleted.retain(|object| is_missing(object, &desired.objects));
+    deleted.retain(|object| !object.is_prerendered() && is_missing(object, &desired.objects));
     let (number, is_rollback) = (last.number, desired.intent.is_rollback());
     let Some(old) = &last.chart else {
         // An older rqchart hasn't stored the chart. Its objects give it away.

@@ -2,7 +2,7 @@
 
 use rqchart::internal::parts::take_hooks;
 use rqchart::values::{Layer, merge};
-use rqchart::{Chart, Findings, Input, Manifest, Manifests, Operation, Rendered, Renderer, Target};
+use rqchart::{Application, Chart, Findings, Input, Manifest, Manifests, Operation, Rendered, Renderer, Target};
 use rqchart_core::features::{self, Line};
 use rqchart_core::internal::remove_chart_key;
 use rqchart_core::plan::Source;
@@ -54,7 +54,34 @@ impl Desired {
     /// # Ok::<(), rqchart_live::Error>(())
     /// ```
     pub fn render(renderer: &Renderer, target: &Target, layers: &[Layer<'_>]) -> Result<Self> {
-        let rendered = Input { renderer, target, values: &renderer.merge(layers) }.run(Operation::Lint);
+        Self::render_with(renderer, target, layers, &Application::default())
+    }
+
+    /// Does the same as [`render`](Self::render), and adds an application that another tool has rendered.
+    ///
+    /// # Errors
+    /// As for that function, and if the application's manifests are invalid.
+    ///
+    /// # Example
+    ///
+    /// ```
+    /// use rqchart::{Application, Renderer, Target};
+    /// use rqchart_live::Desired;
+    ///
+    /// let output_of_helm = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: shop}\n";
+    /// let application = Application::new("helm template", output_of_helm);
+    /// let desired = Desired::render_with(&Renderer::built_in(), &Target::new("rqdb", "db"), &[], &application)?;
+    /// assert!(desired.objects().iter().any(|object| object.name == "shop"));
+    /// # Ok::<(), rqchart_live::Error>(())
+    /// ```
+    pub fn render_with(
+        renderer: &Renderer,
+        target: &Target,
+        layers: &[Layer<'_>],
+        application: &Application,
+    ) -> Result<Self> {
+        let input = Input { renderer, target, values: &renderer.merge(layers) };
+        let rendered = input.run_with(Operation::Lint, application);
         let rendered = rendered.map_err(|error| Error::refused(error.to_string()).with_source(error))?;
         Self::from_rendered(&target.name, rendered, renderer, layers)
     }

@@ -26,4 +26,5 @@ ids! {
     BACKUP_NOT_LOADED "backup-not-loaded"
     UPLOAD_LOST "upload-lost"
     DROPPED_CHART "dropped-chart"
+    DROPPED_MANIFESTS "dropped-manifests"
 }

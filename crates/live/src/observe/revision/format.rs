@@ -297,7 +297,7 @@ pub(super) fn write_within(release: &str, revision: &Revision, limit: usize) -> 
     let packed = packer.write_all(&text).and_then(|()| packer.finish()).expect("it writes to memory");
     if packed.len() > limit || text.len() > MAX_UNPACKED {
         return Err(Error::refused(
-            "the values and manifests don't fit into a Secret of 1 MiB: apply large extraObjects by themselves",
+            "the values and manifests don't fit into a Secret of 1 MiB: apply large objects, such as CRDs, by themselves",
         ));
     }
     Ok(json!({

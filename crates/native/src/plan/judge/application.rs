@@ -29,8 +29,8 @@ struct Application<'a, 'c> {
     is_direct: bool,
 }
 
-/// Returns the concerns, each with the object that it is about.
-pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)> {
+/// Returns the concerns, each with the object that it is about. `generated` are those about Secrets that lose a generated value.
+pub(super) fn concerns<'a>(changes: &Changes<'a>, generated: &[(&Manifest, Concern)]) -> Vec<(&'a Manifest, Concern)> {
     let mut concerns: Vec<_> = changes.objects.iter().filter_map(|it| Some((it.manifest, new_route(it)?))).collect();
     let [old, new] = changes.roles.each_ref().map(|roles| roles.filter(|role| role == ObjectRole::Workload));
     if old.is_empty() {
@@ -41,7 +41,7 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
         let new = application.new.get(&old.identity(None)).copied();
         let mut found = Vec::from_iter(application.abandoned_claims(old, new));
         if let Some(new) = new {
-            found.extend(application.old_configuration(old, new));
+            found.extend(application.old_configuration(old, new, generated));
             found.extend(application.shared_claim(old, new));
             found.extend(application.reset_replicas(old, new));
         }
@@ -103,7 +103,12 @@ impl<'a, 'c> Application<'a, 'c> {
         Some(concern)
     }
 
-    fn old_configuration(&self, old: &Manifest, new: &'a Manifest) -> Option<Concern> {
+    fn old_configuration(
+        &self,
+        old: &Manifest,
+        new: &'a Manifest,
+        generated: &[(&Manifest, Concern)],
+    ) -> Option<Concern> {
         if new.is_kind("CronJob") || self.changes_pods(new) || !keeps_running(old, new) {
             return None;
         }
@@ -115,11 +120,13 @@ impl<'a, 'c> Application<'a, 'c> {
         if files.is_empty() {
             return None;
         }
-        let message = format!(
-            "its pods don't restart, so they keep what they have read from {}. Restart them, or put a checksum into an \
-             annotation of the pods",
-            Vec::from_iter(files).join(" and ")
-        );
+        let advice = if generated.iter().any(|(_, concern)| files.contains(&concern.object)) {
+            "They get the new value when they start again"
+        } else {
+            "Restart them, or put a checksum into an annotation of the pods"
+        };
+        let files = Vec::from_iter(files).join(" and ");
+        let message = format!("its pods don't restart, so they keep what they have read from {files}. {advice}");
         Some(note(ConsequenceKind::ConfigNotReloaded, new, message))
     }
 

@@ -45,7 +45,8 @@ fn findings<'a>(objects: impl IntoIterator<Item = &'a Manifest>) -> Vec<(&'a Man
 fn stops(manifest: &Manifest, finding: &Diagnostic) -> bool {
     let is_unreachable = matches!(finding.code, Code::SelectorMismatch | Code::DanglingReference)
         && matches!(manifest.known_kind(), "Service" | "StatefulSet");
-    finding.severity == Severity::Error || finding.code == Code::BlockedPort || is_unreachable && !manifest.is_extra()
+    let is_added = manifest.is_extra() || manifest.is_prerendered();
+    finding.severity == Severity::Error || finding.code == Code::BlockedPort || is_unreachable && !is_added
 }
 
 fn concern(manifest: &Manifest, MaskedFinding { diagnostic: finding, summary, .. }: &MaskedFinding) -> Concern {

@@ -52,6 +52,7 @@ pub(super) fn split<'a>(changes: Changes<'a>, concerns: Vec<(&'a Manifest, Conce
         release.old.sets.push(set.clone());
         // Among other manifests, a StatefulSet without these labels may be a hand-written rqlite.
         let is_rendered = manifest.is_from_chart()
+            || manifest.is_prerendered()
             || manifest.has_application_label()
             || manifest.as_set().template().label("app.kubernetes.io/component") == Some("application");
         if is_rendered && changes.roles[0].get(manifest) == Some(ObjectRole::Workload) {
@@ -149,7 +150,7 @@ impl<'a> Names<'a> {
     /// An old object has the label of the new one, because other tools overwrite labels.
     fn instance(&self, object: &'a Manifest) -> Instance<'a> {
         let object = self.new.get(&object.identity(None)).copied().unwrap_or(object);
-        (object.namespace.as_deref(), object.release())
+        (object.namespace.as_deref(), object.application_of().or(object.release()))
     }
 
     fn release(&self, object: &'a Manifest) -> ReleaseName<'a> {

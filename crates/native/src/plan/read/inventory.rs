@@ -13,8 +13,8 @@ use serde_json::Value;
 use super::normalize::{claim_prefixes, split_ordinal};
 use super::owners::{gitops, has_helm_mark, was_applied_by_tool};
 use crate::Manifest;
-use crate::objects::Identity;
 use crate::objects::views::ObjectExt as _;
+use crate::objects::{APPLICATION_LABEL, Identity};
 use crate::releases::rendered_release::RenderedRelease;
 use crate::releases::roles::{ObjectRole, RenderedNames, Roles};
 use crate::releases::running::{is_database, scripts_of};
@@ -45,6 +45,11 @@ pub fn api_version(kind: &kinds::ObjectKind) -> String {
 /// Returns the label selector for the objects of a release. Other tools overwrite labels, so also look for the expected names.
 pub fn selector(release: &str) -> String {
     format!("app.kubernetes.io/instance={release}")
+}
+
+/// Returns the label selector for the objects that a release has got as manifests.
+pub fn application_selector(release: &str) -> String {
+    format!("{APPLICATION_LABEL}={release}")
 }
 
 /// Returns the label selector for the pods of a StatefulSet.
@@ -84,8 +89,9 @@ pub fn ownership(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
         let is_disk = object.is_kind("PersistentVolumeClaim")
             && object.has_rqlite_label()
             && split_ordinal(&object.name).is_some();
+        let is_own_application = object.is_prerendered() && object.application_of() == object.release();
         claimed_from.is_none_or(|place| homes.contains(&place))
-            && (object.is_from_chart() || is_database(object) || is_disk || is_like_set())
+            && (object.is_from_chart() || is_own_application || is_database(object) || is_disk || is_like_set())
     }
 }
 

@@ -98,7 +98,10 @@ impl<'a> Checker<'a> {
         if let Outside::Release { .. } = self.outside {
             message.push_str(&format!(" ({})", manifest.template));
         }
-        self.findings.push(ObjectFinding::new(manifest, Diagnostic::error(code, "", message)));
+        // The API server accepts such an object, and users can't correct the chart of somebody else.
+        let is_tolerated = code == Code::DanglingReference && manifest.is_prerendered();
+        let finding = if is_tolerated { Diagnostic::warning } else { Diagnostic::error };
+        self.findings.push(ObjectFinding::new(manifest, finding(code, "", message)));
     }
 
     pub(super) fn warning(&mut self, code: Code, manifest: &Manifest, message: &str) {

@@ -1,7 +1,7 @@
 //! Checks that the network policies let a release's own application reach its database.
 
 use rqchart_core::diagnostic::{Code, Diagnostic};
-use rqchart_core::topology::HTTP_PORT;
+use rqchart_core::topology::{HTTP_PORT, Topology};
 use serde_json::{Value, json};
 
 use super::checker::{Checker, ObjectFinding};
@@ -16,7 +16,10 @@ use crate::releases::running::is_database;
 const SELECTOR: [&str; 3] = ["app.kubernetes.io/component", "app.kubernetes.io/instance", "app.kubernetes.io/name"];
 
 impl Checker<'_> {
-    pub(super) fn check_own_clients(&mut self, manifests: &[Manifest]) {
+    pub(super) fn check_own_clients(&mut self, manifests: &[Manifest], topology: &Topology) {
+        if topology.network_policy.as_ref().is_none_or(|policy| policy.clients.is_empty()) {
+            return;
+        }
         let Some(voters) = manifests.iter().find(|it| is_database(it)) else { return };
         let mut pods: Vec<_> = self
             .roles()

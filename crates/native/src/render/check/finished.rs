@@ -15,7 +15,7 @@ use crate::findings::{mark_in_manifest, show_names, sort_by_location};
 use crate::objects::rqlite_cluster::is_cluster;
 use crate::objects::{self, Manifest, release_namespace, text};
 use crate::uploads::Upload;
-use crate::values::free_text::Place;
+use crate::values::free_text::{FreeText, Place};
 use crate::values::yaml_text::ManifestFile;
 
 /// The result of [`check_files`].
@@ -64,55 +64,86 @@ pub struct Finished {
 /// assert_eq!(checked.findings[0].message, "Deployment web: the container a mounts a volume \"data\" that doesn't exist");
 /// ```
 pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finished {
-    let all_lines: HashMap<_, Vec<_>> = files.iter().map(|(name, text)| (*name, text.lines().collect())).collect();
-    let mark = |finding: &mut Finding, object: &_| {
-        let lines = finding.location.as_ref().and_then(|at| all_lines.get(at.source.as_str()));
-        mark_in_manifest(finding, object, lines.map_or(&[], Vec::as_slice));
-    };
     let (mut manifests, lines) = match objects::read_files(files.iter().copied()) {
         Ok(found) => found,
         Err(findings) => {
-            let mut detailed: Vec<_> = findings.iter().cloned().map(Finding::from).collect();
-            for finding in &mut detailed {
-                mark(finding, &BTreeMap::new());
-            }
-            return Finished { findings, detailed, ..Finished::default() };
+            return Finished { detailed: reading_findings(files, findings.clone()), findings, ..Finished::default() };
         }
     };
     let clusters = manifests.iter().filter(|manifest| is_cluster(&manifest.object)).count();
     let mut result = Finished { objects: manifests.len(), clusters, ..Finished::default() };
-    let mut namespaces: BTreeMap<Option<String>, Vec<Manifest>> = BTreeMap::new();
     let common = release_namespace(&manifests).map(str::to_owned);
-    let places: Vec<_> = manifests.iter().map(|manifest| manifest.template.clone()).zip(lines).collect();
-    for (index, manifest) in manifests.iter_mut().enumerate() {
-        // Findings have the path of their object, so it leads to the object's place.
-        manifest.path = index.to_string();
-        if !manifest.is_cluster_scoped() {
-            manifest.namespace = manifest.namespace.take().or_else(|| common.clone());
-        }
+    for manifest in manifests.iter_mut().filter(|manifest| !manifest.is_cluster_scoped()) {
+        manifest.namespace = manifest.namespace.take().or_else(|| common.clone());
     }
-    let free_texts: Vec<_> = manifests.iter().map(|manifest| Place::Other.find(&manifest.object)).collect();
+    let places = Places::new(files, &mut manifests, &lines);
     result.uploads = Upload::from_manifests(&manifests);
     result.detailed = issuers::check(&manifests);
-    for manifest in manifests {
-        namespaces.entry(manifest.namespace.clone()).or_default().push(manifest);
-    }
-    for manifests in namespaces.values() {
-        let findings = result.check(manifests, api_versions);
+    for manifests in by_namespace(manifests) {
+        let findings = result.check(&manifests, api_versions);
         result.detailed.extend(findings.into_iter().map(ObjectFinding::with_subject));
-        result.detailed.extend(hooks::manifest_findings(manifests));
+        result.detailed.extend(hooks::manifest_findings(&manifests));
     }
-    let files: HashMap<_, _> = files.iter().map(|(name, text)| (*name, ManifestFile::new(name, text))).collect();
     for finding in result.detailed.iter_mut().chain(result.uploads.iter_mut().map(|upload| &mut upload.finding)) {
-        let index: usize = finding.path.parse().expect("it was written above");
-        let (file, line) = &places[index];
-        finding.location = files.get(file.as_str()).map(|file| file.line(*line));
-        mark(finding, &free_texts[index]);
-        finding.path.clear(); // it is for settings
+        places.locate(finding);
     }
     result.detailed = sort_by_location(result.detailed);
     result.findings = diagnostics(&result.detailed);
     result
+}
+
+pub(super) fn by_namespace(manifests: Vec<Manifest>) -> impl Iterator<Item = Vec<Manifest>> {
+    let mut namespaces: BTreeMap<Option<String>, Vec<Manifest>> = BTreeMap::new();
+    for manifest in manifests {
+        namespaces.entry(manifest.namespace.clone()).or_default().push(manifest);
+    }
+    namespaces.into_values()
+}
+
+/// Returns the findings about files that can't be read, with their free text.
+pub(crate) fn reading_findings(files: &[(&str, &str)], findings: Vec<Diagnostic>) -> Vec<Finding> {
+    let places = Places::new(files, &mut [], &[]);
+    let mut findings: Vec<_> = findings.into_iter().map(Finding::from).collect();
+    for finding in &mut findings {
+        places.mark(finding, &BTreeMap::new());
+    }
+    findings
+}
+
+/// Where some objects are in their files.
+pub(crate) struct Places<'a> {
+    /// Each file by its name, with its lines.
+    files: HashMap<&'a str, (ManifestFile<'a>, Vec<&'a str>)>,
+    /// The file, the first line and the free text of each object.
+    objects: Vec<(String, usize, BTreeMap<String, FreeText>)>,
+}
+
+impl<'a> Places<'a> {
+    /// Gives each object its index as its path. Findings have the path of their object, so it leads to the object's place.
+    pub(crate) fn new(files: &[(&'a str, &'a str)], manifests: &mut [Manifest], lines: &[usize]) -> Self {
+        let file = |(name, text): &(&'a str, &'a str)| (*name, (ManifestFile::new(name, text), text.lines().collect()));
+        let mut objects = Vec::new();
+        for (manifest, line) in manifests.iter_mut().zip(lines) {
+            manifest.path = objects.len().to_string();
+            objects.push((manifest.template.clone(), *line, Place::Other.find(&manifest.object)));
+        }
+        Self { files: files.iter().map(file).collect(), objects }
+    }
+
+    /// Gives a finding the place of its object, and returns the index of that. `None` if it is about none of them.
+    pub(crate) fn locate(&self, finding: &mut Finding) -> Option<usize> {
+        let index: usize = finding.path.parse().ok()?;
+        let (file, line, free_text) = &self.objects[index];
+        finding.location = self.files.get(file.as_str()).map(|(file, _)| file.line(*line));
+        self.mark(finding, free_text);
+        finding.path.clear(); // it is for settings
+        Some(index)
+    }
+
+    fn mark(&self, finding: &mut Finding, free_text: &BTreeMap<String, FreeText>) {
+        let file = finding.location.as_ref().and_then(|at| self.files.get(at.source.as_str()));
+        mark_in_manifest(finding, free_text, file.map_or(&[], |(_, lines)| lines));
+    }
 }
 
 /// A finding for a plan. It has none of the user's free text, and doesn't begin with the name of its object.
@@ -159,7 +190,7 @@ pub(crate) fn check_objects(mut manifests: Vec<Manifest>) -> Vec<(usize, MaskedF
 
 impl Finished {
     /// Checks the objects of one namespace, and notes what they need. They can only refer to each other.
-    fn check(&mut self, manifests: &[Manifest], api_versions: &ApiVersions) -> Vec<ObjectFinding> {
+    pub(super) fn check(&mut self, manifests: &[Manifest], api_versions: &ApiVersions) -> Vec<ObjectFinding> {
         let cluster = TargetCluster::new(manifests);
         self.has_release |= !cluster.releases.is_empty();
         let mut checker = Checker::new(manifests, Outside::Cluster(cluster));

@@ -54,7 +54,8 @@ impl<'a> Checker<'a> {
 
     /// Warns if an object of a chart opens a database without users. A rule about values checks extra and patched objects.
     pub(super) fn check_exposure(&mut self, manifest: &Manifest, topology: &Topology) {
-        if manifest.path.is_empty() && !topology.access.authenticates && exposes_database(&manifest.object, topology) {
+        let is_from_values = manifest.path.starts_with('/');
+        if !is_from_values && !topology.access.authenticates && exposes_database(&manifest.object, topology) {
             let warning = open_entrance(String::new(), "it");
             self.warning(warning.code, manifest, &warning.message);
             self.add_hint(&warning.hint.unwrap_or_default());

@@ -6,7 +6,7 @@ use rqchart::plan::differences;
 use rqchart::values::Layer;
 use rqchart::{Chart, Manifest, Renderer, Target};
 
-use super::{CurrentValues, difference};
+use super::{CurrentValues, difference, reusable_manifests};
 use crate::Desired;
 use crate::connect::kubernetes::{ordinal, runs_rqlite};
 use crate::judge::change::resume::database_differs;
@@ -33,7 +33,8 @@ pub(super) fn keep_applied(
     }
     if current.values == revision.values && has_database_of(revision, &applied.objects()) {
         let origin = format!("revision {}", applied.number);
-        return Some(CurrentValues { values: applied.values.clone(), origin, stored_chart: applied.chart.clone() });
+        let (values, stored_chart) = (applied.values.clone(), applied.chart.clone());
+        return Some(CurrentValues { values, origin, stored_chart, prerendered: reusable_manifests(applied) });
     }
     // A chart's templates can change the database, too.
     let unscaled = combine(CurrentValues { values: revision.values.clone(), ..current.clone() }, applied);
@@ -49,12 +50,14 @@ fn combine(CurrentValues { values, origin, .. }: CurrentValues, applied: &Revisi
         values,
         origin: format!("{origin}, with the application of revision {}", applied.number),
         stored_chart,
+        prerendered: reusable_manifests(applied),
     }
 }
 
 fn render(current: &CurrentValues, target: &Target) -> Option<Desired> {
     let renderer = Renderer::new(current.chart().ok()?.unwrap_or_else(Chart::embedded)).ok()?;
-    Desired::render(&renderer, target, &[Layer::SetJson(&current.values_for(renderer.chart()).to_string())]).ok()
+    let values = current.values_for(renderer.chart()).to_string();
+    Desired::render_with(&renderer, target, &[Layer::SetJson(&values)], &current.application()).ok()
 }
 
 fn has_database_of(revision: &Revision, objects: &[Manifest]) -> bool {

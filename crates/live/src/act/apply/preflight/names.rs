@@ -23,7 +23,8 @@ impl Cluster {
             let Some(new) = change.desired.objects.iter().find(|new| is_same(new, live)) else { continue };
             let title = change.found.ownership.describe(live);
             // Revisions don't say which objects are extra ones.
-            let is_extra = new.is_extra() || new.release().is_none() || change.desired.intent.is_rollback();
+            let is_added = new.is_extra() || new.is_prerendered();
+            let is_extra = is_added || new.release().is_none() || change.desired.intent.is_rollback();
             match standing {
                 Standing::Unowned if is_extra => found.warnings.push(format!(
                     "{title} exists and has no owner. This release takes it over, and rqchart delete deletes it with the release"
@@ -44,6 +45,7 @@ impl Cluster {
 
     fn way_out(&self, change: &Change, live: &Manifest, new: &Manifest) -> String {
         let rename = match (new.is_extra(), new.kind.as_str()) {
+            _ if new.is_prerendered() => "Give it another name in the application's chart or values",
             (true, _) => "Give it another name, or remove it from extraObjects",
             (false, "PersistentVolume") => "Choose another storage.localVolumes.namePrefix and pathPrefix",
             (false, "PersistentVolumeClaim") => {
@@ -72,7 +74,7 @@ fn check_selectors(change: &Change, found: &mut Report) {
         let selects = |it: &&&Manifest| {
             it.spec()["selector"].as_object().is_some_and(|it| !it.is_empty() && has_labels(labels, it))
         };
-        if let Some(service) = services.iter().filter(|it| !it.is_extra()).find(selects) {
+        if let Some(service) = services.iter().filter(|it| !it.is_extra() && !it.is_prerendered()).find(selects) {
             let (service, set) = (reference(service), reference(set));
             found.add(
                 NAME_TAKEN,

@@ -43,6 +43,9 @@ impl Ownership {
         {
             return if release == self.release { Standing::Own } else { belongs_to(&format!("the release {release}")) };
         }
+        if let Some(release) = object.application_of().filter(|_| self.is_inside(object)) {
+            return if release == self.release { Standing::Own } else { belongs_to(&format!("the release {release}")) };
+        }
         if self.was_created_by_own(object) {
             return Standing::Own;
         }
