@@ -443,7 +443,7 @@ fn each_kind_of_consequence_has_a_test() {
     let tested: BTreeSet<_> = tested.flat_map(|summary| summary.split(' ')).collect();
     let untested: Vec<_> = Kind::ALL.iter().map(|kind| kind.name()).filter(|name| !tested.contains(name)).collect();
     // These need the status of a cluster. The unit tests of the modules `observed` and `owners` have them.
-    // The tests of the CLI have hook-runs, unknown-strategy and the last two, and `plan_application` has only-labelled.
+    // The tests of the CLI have hook-runs, unknown-strategy and the last four, and `plan_application` has only-labelled.
     assert_eq!(
         untested,
         [
@@ -457,7 +457,9 @@ fn each_kind_of_consequence_has_a_test() {
             "unknown-strategy",
             "only-labelled",
             "application-removed",
-            "resource-pruned"
+            "resource-pruned",
+            "generated-secret",
+            "secret-looks-generated"
         ]
     );
 }

@@ -14,6 +14,7 @@ mod library;
 mod names;
 mod neighbours;
 mod person;
+mod prerendered;
 mod recording;
 mod released;
 mod requests;

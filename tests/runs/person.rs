@@ -8,7 +8,7 @@ use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 use std::time::Duration;
 
 use rqchart::values::Layer;
-use rqchart::{Renderer, Target};
+use rqchart::{Application, Renderer, Target};
 use rqchart_live::{ApplyOptions, Change, Cluster, Desired, FirstCopy, Options, Problem, Progress, Proposal, Source};
 use rqchart_tests::proxy::MockCluster;
 use tempfile::TempDir;
@@ -251,7 +251,7 @@ fn check(change: &Change) -> Result<(), Failure> {
 }
 
 /// Renders the values of a line, each set of them once. `--app VERSION` adds an application, which `--new-selector`
-/// changes. `--object JSON` adds one object.
+/// changes. `--object JSON` adds one object. With `--piped`, these objects come as manifests.
 pub fn desired(line: &str) -> Desired {
     static RENDERED: LazyLock<Mutex<BTreeMap<String, Desired>>> = LazyLock::new(Mutex::default);
     let flags: Vec<_> = [VALUES].into_iter().chain(arguments(line, "--set")).collect();
@@ -261,17 +261,20 @@ pub fn desired(line: &str) -> Desired {
     }
     let application = application.iter().map(ToString::to_string);
     let objects = application.chain(arguments(line, "--object").map(str::to_owned)).collect::<Vec<_>>().join(",");
-    let extra = (!objects.is_empty()).then(|| format!("extraObjects=[{objects}]"));
+    let is_piped = line.contains("--piped");
+    let extra = (!objects.is_empty() && !is_piped).then(|| format!("extraObjects=[{objects}]"));
+    let list = format!(r#"{{"apiVersion": "v1", "kind": "List", "items": [{objects}]}}"#);
+    let manifests = if is_piped { Application::new("<stdin>", &list) } else { Application::default() };
     let render = || {
         let layers: Vec<_> =
             flags.iter().map(|flag| Layer::Set(flag)).chain(extra.as_deref().map(Layer::SetJson)).collect();
         let renderer = if line.contains("--chart") { Renderer::new(chart()).unwrap() } else { Renderer::built_in() };
-        Desired::render(&renderer, &Target::new("rqdb", "default"), &layers).unwrap()
+        Desired::render_with(&renderer, &Target::new("rqdb", "default"), &layers, &manifests).unwrap()
     };
     RENDERED
         .lock()
         .unwrap_or_else(PoisonError::into_inner)
-        .entry(format!("{flags:?} {objects} {}", line.contains("--chart")))
+        .entry(format!("{flags:?} {objects} {is_piped} {}", line.contains("--chart")))
         .or_insert_with(render)
         .clone()
 }

@@ -345,6 +345,8 @@ fn complete(object: &mut Value, resource: &str, old: Option<&Value>, version: u6
 fn is_selected(object: &Value, query: &str) -> bool {
     let selector = query.split('&').find_map(|field| field.strip_prefix("labelSelector=")).unwrap_or_default();
     let selector = selector.replace("%2F", "/");
+    // Only the search for Helm's records has sets, and they come last.
+    let selector = selector.split("%2Cstatus+notin").next().unwrap_or_default();
     selector.split("%2C").filter(|it| !it.is_empty()).all(|label| match label.split_once("%3D") {
         Some((key, value)) => match key.strip_suffix("%21") {
             Some(key) => ObjectView(object).label(key) != Some(value),

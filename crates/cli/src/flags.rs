@@ -22,7 +22,7 @@ pub(crate) struct ValueArgs {
     /// Start with the values and the release of a link from the web configurator
     #[arg(long, value_name = "LINK")]
     pub(crate) from_link: Option<String>,
-    /// YAML file with values, or - for standard input; later files win
+    /// File with values or with the application's manifests, or - for standard input; later values win
     #[arg(short = 'f', long = "values", value_name = "FILE", value_delimiter = ',')]
     pub(crate) files: Vec<String>,
     /// Set values: replicas=5,image.tag=10.2.7

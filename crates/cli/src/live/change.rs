@@ -215,6 +215,13 @@ fn show_unfinished(unfinished: &Unfinished) -> Result<(), Failure> {
 fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<Verdict>, Failure> {
     let release = format!("{} in {}", desired.release(), cluster.namespace());
     if let Some(owner) = &change.owner {
+        if desired.objects().iter().any(rqchart::Manifest::is_prerendered) {
+            print_prose(&format!(
+                "{owner} manages some objects of {release}, so rqchart changes nothing. To move them to rqchart, add --take-over. \
+                 With --dry-run, that shows the plan first."
+            ))?;
+            return Ok(Some(Verdict::NeedsSteps));
+        }
         print_prose(&format!(
             "{owner} manages {release}, so rqchart changes nothing. This is the way with {owner}:\n\n"
         ))?;

@@ -5,6 +5,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "these tests write the files that the program reads")]
 
+mod application;
 mod broken_charts;
 mod chart_files;
 mod charts;

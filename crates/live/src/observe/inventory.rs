@@ -139,7 +139,9 @@ impl Cluster {
                 is_kept
             });
         }
-        let shows_owner = |object: &&Manifest| is_database(object) || expected.iter().any(|it| is_same(it, object));
+        // Some charts render the annotations of Helm themselves.
+        let is_expected = |object: &Manifest| !object.is_prerendered() && expected.iter().any(|it| is_same(it, object));
+        let shows_owner = |object: &&Manifest| is_database(object) || is_expected(object);
         let owner = objects.iter().filter(shows_owner).find_map(Owner::of);
         let pods = stage.api.pods_of_sets(&objects).await?;
         let closed = objects.iter_mut().filter_map(gate::hide).max();

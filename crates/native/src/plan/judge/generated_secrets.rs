@@ -39,11 +39,11 @@ pub(in crate::plan) fn concern(old: &Manifest, new: &Manifest) -> Option<Concern
     let template = quoted(&format!("go-template={{{{index .data {:?} | base64decode}}}}", keys.first()?));
     let namespace = new.namespace.as_deref().map_or_else(String::new, |name| format!(" -n {}", quoted(name)));
     let message = format!(
-        "{} of {} gets another value, and both look generated. The application may then be unable to read its data, or to log in. \
-         To keep the value, add --dry-run=server to helm template if the chart uses lookup. Otherwise set it in the chart's \
-         values. This prints it: kubectl get secret {}{namespace} -o {template}",
-        keys.join(", "),
+        "{} gets another value for {}. The old and the new one look generated, so the application may be unable to read its data \
+         or to log in. To keep the old value, add --dry-run=server to helm template if the chart uses lookup. Otherwise set it in \
+         the chart's values. This prints it: kubectl get secret {}{namespace} -o {template}",
         new.reference(),
+        keys.join(", "),
         quoted(&new.name)
     );
     Some(Concern::new(kind, new.reference().to_string(), message, Remedy::None))

@@ -20,6 +20,7 @@ use crate::releases::running::is_database;
 const GENERATED_ANNOTATIONS: &[&str] = &[
     LAST_APPLIED,
     "rqchart/owner",
+    "rqchart/hook-run",
     "deployment.kubernetes.io/revision",
     "pv.kubernetes.io/bind-completed",
     "pv.kubernetes.io/bound-by-controller",

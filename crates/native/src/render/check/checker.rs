@@ -134,7 +134,9 @@ impl<'a> Checker<'a> {
     pub(super) fn error_unless_extra(&mut self, code: Code, manifest: &Manifest, message: &str) {
         if let Outside::Cluster(_) = self.outside {
             self.warning(code, manifest, message);
-            if matches!(code, Code::DanglingReference | Code::SelectorMismatch) {
+            if manifest.is_prerendered() {
+                self.add_hint(&format!("if the application's chart means this, hide the warning with --allow {code}"));
+            } else if matches!(code, Code::DanglingReference | Code::SelectorMismatch) {
                 self.add_hint("if another file has what is missing here, check the folder that contains both");
             }
         } else if manifest.is_extra() {
