@@ -7,6 +7,7 @@
 pub mod archive;
 pub(crate) mod condition;
 mod custom;
+pub(crate) mod helm;
 mod oci;
 mod paths;
 pub(crate) mod reference;
@@ -219,6 +220,16 @@ impl Chart {
                 _ => _ = files.insert(path.into(), normalized(text).into()),
             }
         }
+        let is_helm_chart = helm::is_helm_chart(&files);
+        Self::from_known_files(files, unused).map_err(|error| match error {
+            Error::Chart { file, reason } if is_helm_chart => {
+                Error::Chart { file, reason: format!("{reason}\n{}", helm::advice()) }
+            }
+            error => error,
+        })
+    }
+
+    fn from_known_files(mut files: BTreeMap<Text, Text>, mut unused: BTreeMap<String, Unused>) -> Result<Self, Error> {
         let error = |file: &str, reason: &str| Error::Chart { file: file.to_owned(), reason: reason.to_owned() };
         let is_data = |path: &Text| path.starts_with(FILES);
         // They would only enlarge its packages and revisions.
@@ -299,6 +310,11 @@ impl Chart {
     /// Whether this is the built-in chart. The tests have checked its documents already.
     pub(crate) fn is_built_in(&self) -> bool {
         self.is_built_in
+    }
+
+    /// Whether it is written for Helm.
+    pub(crate) fn is_helm_chart(&self) -> bool {
+        helm::is_helm_chart(&self.files)
     }
 
     /// Whether its `Chart.yaml` says `extends: rqlite`. Such a chart gets the templates and scripts that it lacks from the built-in one.

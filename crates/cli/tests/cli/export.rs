@@ -88,9 +88,28 @@ fn a_chart_for_helm_is_not_parsed_as_one_for_rqchart() {
     assert_snapshot!(workdir.session(&["rqchart template rqdb --chart chart"]), @"
     $ rqchart template rqdb --chart chart
     ! error: a template of the chart cannot be rendered
-    ! this is a Helm chart; rqchart only renders charts that extend or copy its own (rqchart create --extend)
+    ! this is a Helm chart, but rqchart only renders charts that extend or copy its own
+    ! hint: to keep it, let Helm render it: helm template RELEASE CHART -n NAMESPACE --dry-run=server --take-ownership --skip-tests | rqchart apply DATABASE -n NAMESPACE -f db.yaml -f -
+    ! hint: to port it, start with `rqchart create NAME --extend`
     exit 2
     ");
+}
+
+#[test]
+fn each_failure_of_a_helm_chart_says_how_to_keep_it() {
+    for (fields, template) in [
+        ("", "a.yaml"),
+        ("appVersion: 1.0+build", "a.yaml"),
+        ("appVersion: '1'", "a.yaml"),
+        ("appVersion: '1'", "web/a.yaml"),
+        ("appVersion: '1'\ndependencies: [{ name: redis }]", "_helpers.tpl"),
+    ] {
+        let workdir = Workdir::new();
+        workdir.write("shop/Chart.yaml", format!("apiVersion: v2\nname: shop\nversion: 1.0.0\n{fields}\n"));
+        workdir.write(&format!("shop/templates/{template}"), "{{/* a comment */}}");
+        let run = workdir.run("rqchart template --chart shop");
+        assert!(run.failure(2).contains("--skip-tests | rqchart apply DATABASE"), "{fields}: {run}");
+    }
 }
 
 #[test]

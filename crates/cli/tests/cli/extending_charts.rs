@@ -106,18 +106,18 @@ fn dependencies_get_a_warning() {
     assert_snapshot!(folder + &workdir.session(&["rqchart package --chart shop"]), @"
     $ tar -czf shop.tgz shop && rqchart lint --chart shop.tgz
     ! warning[unused-value]: rqchart ignores the chart's folder charts/, and installs no other charts
-    !   hint: write the release as a Helm chart with `rqchart export helm --chart CHART`, and list it beside the others in the dependencies of a Helm chart: see https://github.com/rqchart/rqchart/blob/main/docs/helm.md#flux-and-umbrella-charts
+    !   hint: keep the dependencies in a Helm chart, and let Helm render it: `helm template RELEASE CHART -n NAMESPACE --dry-run=server --take-ownership --skip-tests | rqchart apply DATABASE -n NAMESPACE -f db.yaml -f -`. Or export this chart for an umbrella chart: see https://github.com/rqchart/rqchart/blob/main/docs/helm.md#flux-and-umbrella-charts
     !   rule: chart-dependencies
     $ rqchart template --chart shop >/dev/null
     ! warning[unused-value]: rqchart ignores the chart's folder charts/, and installs no other charts
-    !   hint: write the release as a Helm chart with `rqchart export helm --chart CHART`, and list it beside the others in the dependencies of a Helm chart: see https://github.com/rqchart/rqchart/blob/main/docs/helm.md#flux-and-umbrella-charts
+    !   hint: keep the dependencies in a Helm chart, and let Helm render it: `helm template RELEASE CHART -n NAMESPACE --dry-run=server --take-ownership --skip-tests | rqchart apply DATABASE -n NAMESPACE -f db.yaml -f -`. Or export this chart for an umbrella chart: see https://github.com/rqchart/rqchart/blob/main/docs/helm.md#flux-and-umbrella-charts
     !   rule: chart-dependencies
     $ rqchart package --chart shop
     ./shop-0.1.0.tgz
     ! the chart's Chart.yaml:5:1: warning[unused-value]: rqchart ignores the chart's dependencies, and installs no other charts
     !  5 | dependencies:
     !    | ^^^^^^^^^^^^
-    !   hint: write the release as a Helm chart with `rqchart export helm --chart CHART`, and list it beside the others in the dependencies of a Helm chart: see https://github.com/rqchart/rqchart/blob/main/docs/helm.md#flux-and-umbrella-charts
+    !   hint: keep the dependencies in a Helm chart, and let Helm render it: `helm template RELEASE CHART -n NAMESPACE --dry-run=server --take-ownership --skip-tests | rqchart apply DATABASE -n NAMESPACE -f db.yaml -f -`. Or export this chart for an umbrella chart: see https://github.com/rqchart/rqchart/blob/main/docs/helm.md#flux-and-umbrella-charts
     !   rule: chart-dependencies
     ");
 }

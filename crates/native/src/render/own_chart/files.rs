@@ -10,6 +10,7 @@ use rqchart_core::rules::elsewhere::{
 };
 
 use super::writing::reserved::SHARED_TEMPLATE;
+use crate::chart::helm::PIPELINE;
 use crate::chart::{Chart, NamedChart, SUBCHARTS, Unused, condition, embedded_file, released};
 use crate::render::CHART_FILE;
 use crate::render::templates::is_partial;
@@ -48,8 +49,8 @@ pub(super) fn dependencies(chart: &Chart) -> Option<Finding> {
     };
     let message = format!("rqchart ignores {subject}, and installs no other charts");
     let hint = format!(
-        "write the release as a Helm chart with `rqchart export helm --chart CHART`, and list it beside the others in the \
-         dependencies of a Helm chart: see {MANUAL}/helm.md#flux-and-umbrella-charts"
+        "keep the dependencies in a Helm chart, and let Helm render it: `{PIPELINE}`. Or export this chart for an \
+         umbrella chart: see {MANUAL}/helm.md#flux-and-umbrella-charts"
     );
     let warning = Diagnostic { location, ..Diagnostic::warning(Code::UnusedValue, "", message).with_hint(hint) };
     Some(Finding::from(warning).with_rule(&CHART_DEPENDENCIES))

@@ -23,7 +23,11 @@ const FUNCTIONS: &[(&str, &str)] = &[
     ("sortAlpha", "is the filter sort"),
     ("uniq", "is the filter unique"),
     ("printf print cat", "is text with expressions, as in {{ release }}-web, or the operator ~"),
-    ("required fail", r#"is "required" in custom.schema.json, or {{ throw(message="…") }}"#),
+    (
+        "required",
+        r#"is {% if not VALUE %}{{ throw(message="…") }}{% endif %}, or both "required" and "minLength": 1 in custom.schema.json"#,
+    ),
+    ("fail", r#"is {{ throw(message="…") }}"#),
     ("coalesce default", r#"is the operator or, as in (custom.a or "x")"#),
     ("and or", "stands between its operands"),
     (
@@ -69,6 +73,23 @@ const FUNCTIONS: &[(&str, &str)] = &[
     ),
 ];
 
+/// The objects and functions that Helm has, and that the Go templates of Prometheus, Alertmanager and Grafana lack.
+const OBJECTS_OF_HELM: &str = ".Values .Release .Chart .Capabilities .Files .Template .Subcharts";
+const FUNCTIONS_OF_HELM: &str = "include tpl required fail lookup quote squote toYaml fromYaml indent nindent default b64enc b64dec \
+    sha256sum trunc trimSuffix trimPrefix hasKey ternary coalesce semverCompare";
+
+/// Whether the code of an expression can't be meant for another program that has Go templates.
+pub(super) fn is_only_for_helm(expression: &str) -> bool {
+    let is_function = |word: &str| FUNCTIONS_OF_HELM.split(' ').any(|function| function == word);
+    let is_object =
+        |word: &str| OBJECTS_OF_HELM.split(' ').any(|object| word.trim_start_matches('$').starts_with(object));
+    words_outside_quotes(expression).any(|word| is_function(word) || is_object(word) || word.starts_with("custom."))
+}
+
+fn words_outside_quotes(expression: &str) -> impl Iterator<Item = &str> {
+    expression.split(['"', '\'', '`']).step_by(2).flat_map(|code| code.split([' ', '(', ')', '|', ',']))
+}
+
 /// Returns what to write for a function of Helm.
 pub(super) fn instead_of_function(name: &str) -> Option<String> {
     let (_, advice) = FUNCTIONS.iter().find(|(names, _)| names.split(' ').any(|it| it == name))?;
@@ -89,7 +110,38 @@ pub(super) fn variable_for(object: &str) -> Option<&'static str> {
 /// Returns the expressions of a template that are written for Helm, each with a hint.
 pub(super) fn mistakes<'c>(name: &'c str, text: &'c str) -> impl Iterator<Item = (Part<'c>, String)> {
     let expressions = tags::parts(name, text).into_iter().filter(|part| part.kind == PartKind::Expression);
-    expressions.filter_map(|part| instead_of(part.content()).map(|hint| (part, hint)))
+    expressions
+        .filter_map(|part| instead_of(part.content()).or_else(|| instead_of_dollar(&part)).map(|hint| (part, hint)))
+}
+
+/// Whether an expression is certainly Helm's, so that `raw` would be the wrong advice.
+pub(super) fn is_certain(part: &Part<'_>) -> bool {
+    is_only_for_helm(part.content()) || instead_of_dollar(part).is_some()
+}
+
+/// Returns what to write for a variable such as `$value`. Prometheus has those too, so the template must define the name, or the
+/// expression must have something else of Helm.
+fn instead_of_dollar(part: &Part<'_>) -> Option<String> {
+    let expression = part.content();
+    let variable = words_outside_quotes(expression).find_map(|word| word.strip_prefix('$'))?;
+    let name = variable.split('.').next().filter(|name| !name.is_empty())?;
+    let defines_it = |tag: &str| {
+        let mut words = tag.split([' ', ',', '-', '=']).filter(|word| !word.is_empty());
+        matches!(words.next(), Some("for" | "set" | "set_global")) && words.take(2).any(|word| word == name)
+    };
+    if !is_only_for_helm(expression) && !part.template.split("{%").skip(1).any(defines_it) {
+        return None;
+    }
+    let mut hint = match expression.split(' ').next() {
+        Some("range") => "write {% for item in LIST %} or {% for key, value in MAPPING %}".to_owned(),
+        Some("if" | "with") => "write {% if CONDITION %} … {% endif %}".to_owned(),
+        _ if expression.contains(":=") => format!("write {{% set {name} = VALUE %}}"),
+        _ => format!("write {{{{ {variable} }}}}"),
+    } + ", without the $";
+    for advice in words_outside_quotes(expression).filter_map(instead_of_function) {
+        hint.extend([". ", &advice]);
+    }
+    Some(hint)
 }
 
 /// Returns what to write for an expression of Helm. `None` if it isn't one.

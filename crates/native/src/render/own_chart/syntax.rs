@@ -9,25 +9,19 @@ use super::helm;
 use super::tags::{self, Part, PartKind};
 use crate::{Chart, Error};
 
-const FOR_HELM: &str =
-    "this is a Helm chart; rqchart only renders charts that extend or copy its own (rqchart create --extend)";
-
 /// The most mistakes that an error shows.
 const MAX_SHOWN: usize = 20;
 
 /// Returns a better error for templates that can't be parsed, if they have expressions or functions of Helm.
 pub(super) fn explain(chart: &Chart, error: Error) -> Error {
     let mistakes: Vec<_> = chart.templates().flat_map(|(name, text)| helm::mistakes(name, text)).collect();
-    if !mistakes.is_empty() && !chart.templates().any(|(name, _)| name.ends_with(".tera")) {
-        return Error::Template { reason: FOR_HELM.to_owned() };
+    if chart.is_helm_chart() || !mistakes.is_empty() && !chart.templates().any(|(name, _)| name.ends_with(".tera")) {
+        return Error::Template { reason: crate::chart::helm::advice() };
     }
     let message = "this is the syntax of Helm, but the templates are written for Tera";
-    let is_of_helm = |(part, _): &(Part<'_>, String)| {
-        [".Values", ".Release", ".Chart", ".Capabilities", ".Files", "include "]
-            .iter()
-            .any(|word| part.text().contains(word))
-    };
-    let may_be_for_others = !mistakes.iter().any(is_of_helm) && (!mistakes.is_empty() || has_dollar(chart));
+    // Alone, `{{ end }}` closes a statement that is half ported.
+    let is_go = mistakes.iter().any(|(part, _)| !matches!(part.content(), "end" | "else"));
+    let may_be_for_others = !mistakes.iter().any(|(part, _)| helm::is_certain(part)) && (is_go || has_dollar(chart));
     let raw_hint = if may_be_for_others { format!("\nhint: {}", Part::USE_RAW) } else { String::new() };
     match (report(mistakes.into_iter().map(|(part, hint)| (part, message.to_owned(), hint))), error) {
         (Some(Error::Template { reason }), _) => Error::Template { reason: reason + &raw_hint },
