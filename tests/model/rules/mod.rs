@@ -243,6 +243,8 @@ fn every_rule_has_a_test_case() {
         "helm-meaning",
         "joined-value",
         "value-in-file",
+        "invalid-file",
+        "set-in-loop",
         "removed-defaults",
         "dropped-key",
         "lost-digits",

@@ -372,7 +372,7 @@ pub mod elsewhere {
         GLOBAL_VALUES "global-values" [UnusedValue]
             "A key below `global`, such as `imageRegistry`, has an effect in other charts, but not in this one."
         HELM_TEMPLATE "helm-template" [InvalidValue]
-            "A value has a template such as `{{ .Release.Name }}`, which stays text."
+            "A value has a template such as `{{ .Release.Name }}`, or a variable that no `tpl` fills in. It stays text."
         ENCRYPTED_VALUES "encrypted-values" [InvalidValue]
             "Values are still encrypted with SOPS, or are references of vals."
         SECRET_PLACEHOLDER "secret-placeholder" [InvalidValue]
@@ -390,7 +390,7 @@ pub mod elsewhere {
         IGNORED_CHART_FIELD "ignored-chart-field" [UnusedValue]
             "The `Chart.yaml` of a chart of your own has `kubeVersion` or `deprecated`, which only Helm reads."
         UNUSED_FILE "unused-file" [UnusedValue]
-            "A chart of your own has a file that nothing uses, or notes that can't be rendered."
+            "A chart of your own has a file that nothing uses, a `throw` that never runs, or notes that can't be rendered."
         UNUSED_CONDITION "unused-condition" [UnusedValue]
             "A comment `when:` in a template has no effect, or has more than the name of one variable."
         QUOTES_IN_TEXT "quotes-in-text" [InvalidManifest]
@@ -405,6 +405,10 @@ pub mod elsewhere {
             "YAML reads a value together with the text beside it: after `{{-` with its key, or two numbers as one."
         VALUE_IN_FILE "value-in-file" [InvalidManifest]
             "A template writes a value into a file of YAML or JSON, where it would need quotes, escapes or another indentation."
+        INVALID_FILE "invalid-file" [InvalidManifest]
+            "A YAML or JSON file in a ConfigMap or Secret of your chart can't be parsed, or repeats a key."
+        SET_IN_LOOP "set-in-loop" [InvalidManifest]
+            "A template sets a variable in a loop and reads it after the loop, where that value is gone."
         REMOVED_DEFAULTS "removed-defaults" [InvalidValue]
             "A key without a value, such as an empty `custom:`, removes defaults of the chart that Helm would keep."
         DROPPED_KEY "dropped-key" [InvalidValue]

@@ -1,6 +1,7 @@
 //! The stages for a chart that was made of files: it can have values of its own, and its files can have mistakes.
 
 mod checksum;
+mod custom;
 mod files;
 mod functions;
 mod helm;
@@ -69,6 +70,7 @@ impl OwnChart {
                 files::ignored_fields(chart),
                 files::unused(chart),
                 files::conditions(chart),
+                Vec::from_iter(rewriting.shared.is_none().then(|| files::unreached_throw(chart)).flatten()),
             ]
             .concat(),
             may_quote_in_text: lint::can_be_an_error(&rewriting, chart),
@@ -165,7 +167,8 @@ impl Stages for OwnChart {
     }
 
     fn explain_failure(&self, chart: &Chart, values: &Merged<'_>, reason: &str) -> Option<String> {
-        lint::values::keys_without_values(values, chart, reason)
+        writing::locate_failed_value(values, reason)
+            .or_else(|| lint::values::keys_without_values(values, chart, reason))
     }
 
     fn suggest_own_values(&self, mistakes: &mut [Finding], values: &Value) {

@@ -9,6 +9,7 @@ use rqchart_core::rules::elsewhere::{
     CHART_DEPENDENCIES, IGNORED_CHART_FIELD, OUTDATED_SCRIPTS, UNUSED_CONDITION, UNUSED_FILE,
 };
 
+use super::tags::{self, PartKind};
 use super::writing::reserved::SHARED_TEMPLATE;
 use crate::chart::helm::PIPELINE;
 use crate::chart::{Chart, NamedChart, SUBCHARTS, Unused, condition, embedded_file, released};
@@ -111,6 +112,23 @@ pub(super) fn unused(chart: &Chart) -> Vec<Finding> {
         Finding::from(Diagnostic::warning(Code::UnusedValue, "", message).with_hint(hint)).with_rule(&UNUSED_FILE)
     };
     groups.into_iter().map(warning).collect()
+}
+
+/// Returns a warning if `_shared.tera` has a `throw`, also in a file that it includes. Only for a chart that doesn't read `shared`.
+pub(super) fn unreached_throw(chart: &Chart) -> Option<Finding> {
+    let read = |name: &str| chart.file(&format!("templates/{name}"));
+    let parts = tags::parts(SHARED_TEMPLATE, read(SHARED_TEMPLATE)?);
+    let mut is_in_component = false;
+    let part = parts.iter().filter(|part| part.kind != PartKind::Text).find(|part| {
+        // Other templates can call a component.
+        is_in_component =
+            part.content().starts_with("component ") || is_in_component && part.content() != "endcomponent";
+        !is_in_component && part.included().and_then(read).unwrap_or(part.text()).contains("throw(")
+    })?;
+    let is_included = ['"', '\''].iter().any(|quote| chart.templates_contain(&format!("{SHARED_TEMPLATE}{quote}")));
+    let message = "this `throw` never runs: _shared.tera is rendered only if a template reads a field of `shared`";
+    let warning = Diagnostic::warning(Code::UnusedValue, "", message).with_hint("move the check into another template");
+    (!is_included).then(|| Finding::from(warning.with_location(part.location())).with_rule(&UNUSED_FILE))
 }
 
 /// Returns why a file is unused, and a hint.

@@ -2,11 +2,14 @@
 //!
 //! The templates are rendered again, with a placeholder for each scalar. The YAML parser then says where each value stands.
 
+mod entries;
 mod helm_meaning;
 mod inner_files;
+mod loops;
 mod names;
 mod quotes;
 mod text;
+mod unfilled;
 mod unknown_names;
 pub(super) mod values;
 
@@ -100,18 +103,19 @@ pub(super) fn findings(job: Job<'_>, rewriting: &Arc<Rewriting>, schema: Option<
 pub(super) fn add_slower_checks(
     findings: &mut Vec<Finding>,
     job: Job<'_>,
-    rewriting: &Rewriting,
+    rewriting: &Arc<Rewriting>,
     schema: Option<&CustomSchema>,
     documents: &[Document],
 ) {
     let chart = &job.renderer.chart;
-    let in_files = inner_files::check(job, rewriting, documents).into_iter().take(MAX_FINDINGS);
-    let mut more: Vec<_> = in_files.map(|remark| remark.locate(rewriting, chart)).collect();
+    let mut more = inner_files::check(job, rewriting, documents);
     more.extend(unknown_names::check(job, rewriting, schema));
     let line = |finding: &Finding| finding.location.as_ref().map(|at| (at.source.clone(), at.line));
     let known: BTreeSet<_> = findings.iter().map(line).collect();
     findings.extend(more.into_iter().filter(|finding| !known.contains(&line(finding))));
     findings.extend(helm_meaning::check_comments(chart));
+    findings.extend(loops::check(chart));
+    findings.extend(unfilled::check(job, rewriting));
 }
 
 /// Returns a pass over the chart's own templates.

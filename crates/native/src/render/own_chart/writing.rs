@@ -10,6 +10,7 @@
 mod empty_keys;
 mod engine_error;
 mod exponents;
+mod failed_value;
 mod fill;
 mod filters;
 mod mistake;
@@ -35,8 +36,9 @@ use crate::render::templates::{self, Output, Templates};
 use crate::{Chart, Document, Error, document};
 use empty_keys::EmptyKeys;
 pub(super) use engine_error::explain as explain_error;
+pub(super) use failed_value::{FailedText, locate as locate_failed_value};
 pub(super) use fill::{Filled, fill};
-pub(super) use mistake::{Missing, hint_for_foreign_name};
+pub(super) use mistake::{Missing, hint_for_foreign_name, hint_for_set_in_loop};
 use placeholders::{Purpose, Recording};
 use rewrite::Rewriting;
 
@@ -131,17 +133,21 @@ impl Pass {
 pub(super) fn render(job: Job<'_>, rewriting: &Rewriting) -> Result<Vec<Document>, Error> {
     let pass = Pass::new(job, rewriting)?;
     let templates = job.renderer.templates.clone();
-    let (documents, mistakes, error, derived) = job.renderer.templates.limited(move || {
+    let (documents, mistakes, error, derived, failed_text) = job.renderer.templates.limited(move || {
         let Drafts { texts, mut recording, error } = pass.run(&templates.engine(), Purpose::Render);
         let mut mistakes = std::mem::take(&mut recording.mistakes);
         let documents = fill_all(&texts, &pass.chart, &recording, &mut mistakes);
-        (documents, mistakes, error, recording.derived)
+        (documents, mistakes, error, recording.derived, recording.failed_text)
     })?;
     if !derived.is_empty() {
         job.derived_values.get_or_init(|| derived.iter().flat_map(serde_json::to_value).collect());
     }
     if let Some((name, error)) = error {
-        return Err(templates::with_name(explain_error(&error, job, rewriting), &name));
+        let error = templates::with_name(explain_error(&error, job, rewriting), &name);
+        return Err(match failed_text {
+            Some(failed) => failed_value::add_name(error, &failed, job.custom),
+            None => error,
+        });
     }
     let describe = |(site, mistake): (&usize, &mistake::Mistake)| {
         let part = rewriting.part(*site, &job.renderer.chart);

@@ -13,12 +13,16 @@ pub(super) fn b64dec(text: &str, arguments: Kwargs, state: &State) -> TeraResult
 }
 
 pub(super) fn from_json(text: &str) -> TeraResult<Value> {
+    let inspected = Recording::note_parsed(text, true);
+    let text = inspected.as_deref().unwrap_or(text);
     let invalid = |error: serde_json::Error| Error::message(format!("line {} of this text isn't JSON", error.line()));
     derived(&serde_json::from_str(text).map_err(invalid)?)
 }
 
 /// Reads one document as Kubernetes and Helm do.
 pub(super) fn from_yaml(text: &str) -> TeraResult<Value> {
+    let inspected = Recording::note_parsed(text, false);
+    let text = inspected.as_deref().unwrap_or(text);
     let documents = documents::read(text).into_iter().collect::<Result<Vec<_>, _>>().map_err(|finding| {
         let line = finding.location.as_ref().map_or(1, |at| at.line);
         Error::message(format!("line {line} of this text isn't YAML"))

@@ -6,10 +6,12 @@ use rqchart_core::diagnostic::closest;
 use tera::value::{Key, Map};
 use tera::{Error, Kwargs, State, TeraResult, Value};
 
+use crate::render::own_chart::writing::FailedText;
 use crate::render::own_chart::writing::placeholders::Recording;
 use crate::render::own_chart::{helm, variables};
 use crate::render::templates::{MAX_OUTPUT, too_large};
 
+const PASS_MORE: &str = "A template can pass more variables, as in tpl(host=custom.host)";
 const FOR_OTHERS: &str = r#"For braces that another program reads, write {{ "{{" }}"#;
 
 pub(super) fn filter(value: &Value, arguments: &Kwargs, state: &State) -> TeraResult<Value> {
@@ -49,7 +51,10 @@ impl Filler {
     fn fill_text(&mut self, text: &str) -> TeraResult<String> {
         let (mut filled, mut rest) = (String::new(), text);
         while let Some((before, tag)) = rest.split_once("{{") {
-            let (inserted, after) = self.read_tag(tag)?;
+            let (inserted, after) = self.read_tag(tag).inspect_err(|_| {
+                let failed = FailedText { text: text.to_owned(), offset: text.len() - tag.len() - "{{".len() };
+                Recording::with_current(|recording| recording.failed_text = Some(failed));
+            })?;
             self.size += before.len() + inserted.len();
             if self.size > MAX_OUTPUT {
                 return Err(Error::message(too_large()));
@@ -77,8 +82,11 @@ impl Filler {
     fn look_up(&self, path: &str) -> TeraResult<String> {
         let is_name = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
         if path.len() > 100 || !path.split('.').all(is_name) {
-            let hint =
-                helm::variable_for(path).map_or(FOR_OTHERS.to_owned(), |name| format!("For {path}, write {name}"));
+            let hint = match helm::variable_for(path) {
+                Some(name) => format!("For {path}, write {name}"),
+                None if helm::is_only_for_helm(path) => PASS_MORE.to_owned(),
+                None => FOR_OTHERS.to_owned(),
+            };
             return Err(Error::message(format!("tpl fills in only variables, and runs no filter or function. {hint}")));
         }
         match self.variables.get_from_path(path) {
@@ -96,7 +104,7 @@ impl Filler {
         let known: Vec<_> = fields.as_map().into_iter().flat_map(Map::keys).filter_map(Key::as_str).collect();
         match closest(key, known.iter().copied()) {
             Some(similar) => format!("did you mean {similar}?"),
-            None => format!("there are {}. A template can pass more, as in tpl(host=custom.host)", known.join(", ")),
+            None => format!("there are {}. {PASS_MORE}", known.join(", ")),
         }
     }
 }

@@ -6,8 +6,9 @@ use rqchart_core::diagnostic::{closest, printable};
 use rqchart_core::internal::{CUSTOM, CustomSchema};
 use rqchart_core::rules::elsewhere::MISSING_VALUE;
 
-use super::{Remark, values};
+use super::Remark;
 use crate::render::Job;
+use crate::render::own_chart::custom;
 use crate::render::own_chart::writing::Missing;
 use crate::render::own_chart::writing::rewrite::Rewriting;
 
@@ -48,7 +49,7 @@ struct Declared(Vec<String>);
 impl Declared {
     fn new(job: Job<'_>, schema: Option<&CustomSchema>) -> Self {
         let mut paths = schema.map(CustomSchema::paths).unwrap_or_default();
-        values::visit(job.values, &mut |pointer, value| {
+        custom::visit(&job.values[CUSTOM], &mut |pointer, value| {
             paths.extend(value.is_null().then(|| pointer[1..].replace('/', ".")));
         });
         Self(paths)

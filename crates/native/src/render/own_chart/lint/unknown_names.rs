@@ -7,9 +7,12 @@ use rqchart_core::internal::{CUSTOM, CustomSchema};
 use rqchart_core::manual::MANUAL;
 use rqchart_core::rules::elsewhere::UNKNOWN_NAME;
 use serde_json::Value;
+use tera::value::Map;
 
 use super::{MAX_FINDINGS, warning};
+use crate::chart::condition;
 use crate::render::Job;
+use crate::render::own_chart::tags::{Part, PartKind};
 use crate::render::own_chart::variables;
 use crate::render::own_chart::writing::hint_for_foreign_name;
 use crate::render::own_chart::writing::names::{Binding, Names};
@@ -19,8 +22,17 @@ use crate::render::templates::is_partial;
 
 /// The variables that Tera itself defines.
 const OF_TERA: [&str; 3] = ["loop", "body", "__tera_context"];
-/// The variables that always have the same fields.
-const FIXED: [&str; 5] = ["chart", "database", "kubernetes", "names", "ports"];
+/// The fields of the variables that can be null. All other variables have the same fields in each release.
+const OPTIONAL: [(&str, &str); 6] = [
+    ("cdc", "config"),
+    ("copier", HELPER_POD),
+    ("ingress", "class_name hosts tls"),
+    ("network_policy", "clients metrics_port scrapers ingress egress_to_all dns_ports egress"),
+    ("pruner", HELPER_POD),
+    ("service_account", "meta automount_token"),
+];
+const HELPER_POD: &str =
+    "selector labels annotations script resources image pull_policy surroundings spec security volumes volume_mounts";
 /// How many variables can stand for each other in a row.
 const MAX_ALIASES: usize = 4;
 const MAX_LISTED: usize = 8;
@@ -47,8 +59,11 @@ pub(super) fn check(job: Job<'_>, rewriting: &Rewriting, schema: Option<&CustomS
     let Ok(variables) = variables::build(job) else { return Vec::new() };
     let defaults = chart.own_defaults();
     let known = Known { variables: &variables, schema, values: [job.values, &defaults], rewriting };
-    let templates: Vec<_> =
-        chart.own_templates().chain(chart.notes()).map(|(name, text)| (name, Names::of(name, text))).collect();
+    let templates: Vec<_> = chart
+        .own_templates()
+        .chain(chart.notes())
+        .map(|(name, text)| (name, names_with_condition(name, text)))
+        .collect();
     let mut findings = Vec::new();
     for (name, names) in &templates {
         // An included template sees the variables of the one that includes it.
@@ -66,6 +81,19 @@ pub(super) fn check(job: Job<'_>, rewriting: &Rewriting, schema: Option<&CustomS
         }
     }
     findings
+}
+
+/// Counts the variable after `when:` as read. Rendering checks it too, but not below a variable that is null.
+fn names_with_condition<'c>(name: &'c str, template: &'c str) -> Names<'c> {
+    let mut names = Names::of(name, template);
+    let is_optional = |path: &str| OPTIONAL.iter().any(|(variable, _)| path.split('.').next() == Some(variable));
+    if let Some(path) = condition::find(template).filter(|path| is_optional(path) && !is_partial(name))
+        && let Some(start) = template.find(path)
+    {
+        let part = Part { kind: PartKind::Comment, name, template, bytes: start..start + path.len() };
+        names.read.push((part, path.split('.').collect()));
+    }
+    names
 }
 
 impl<'a> Known<'a> {
@@ -87,14 +115,15 @@ impl<'a> Known<'a> {
         match (self.variables.get(root), &self.rewriting.shared) {
             (_, Some(names)) if *root == SHARED_VARIABLE => of_second(names.iter().map(String::as_str).collect()),
             (Some(_), _) if *root == CUSTOM => self.find_in_custom(fields),
-            (Some(value), _) if FIXED.contains(root) => {
-                of_second(value.as_map()?.keys().filter_map(|key| key.as_str()).collect())
-            }
+            (Some(value), _) => of_second(match OPTIONAL.iter().find(|(name, _)| name == root) {
+                Some((_, fields)) => fields.split(' ').collect(),
+                None => value.as_map().into_iter().flat_map(Map::keys).filter_map(|key| key.as_str()).collect(),
+            }),
             (None, _) if !OF_TERA.contains(root) => {
                 let others = COMMON_VARIABLES.into_iter().chain(bindings.iter().map(|binding| binding.name)).collect();
                 Some(Unknown { later_keys: fields.len(), others })
             }
-            _ => None,
+            (None, _) => None,
         }
     }
 
@@ -129,13 +158,27 @@ impl<'a> Known<'a> {
 
     fn hint(&self, path: &[&str], others: &[&str]) -> String {
         let (key, parents) = path.split_last().expect("a path has a variable");
-        if parents.is_empty() && self.keys(&pointer("", CUSTOM)).0.contains(key) {
-            return format!("did you mean {CUSTOM}.{key}?");
+        let mut parent = pointer("", CUSTOM);
+        let is_own_value = path.iter().all(|key| {
+            let is_known = self.keys(&parent).0.contains(key);
+            parent = pointer(&parent, key);
+            is_known
+        });
+        if is_own_value {
+            return format!("did you mean {CUSTOM}.{}?", path.join("."));
         }
         let swapped = others.iter().copied().find(|other| has_swapped_letters(key, other));
         match swapped.or_else(|| closest(key, others.iter().copied())) {
             Some(similar) => format!("did you mean {}?", [parents, &[similar]].concat().join(".")),
             None if parents.is_empty() => format!("{MANUAL}/charts.md#variables lists all variables"),
+            None if parents.len() == 1 && self.keys(&pointer("", CUSTOM)).0.contains(&parents[0]) => {
+                format!(
+                    "{} describes the database. For the chart's own value, write {CUSTOM}.{}",
+                    parents[0],
+                    path.join(".")
+                )
+            }
+            None if others.is_empty() => format!("{} has no fields", parents.join(".")),
             None => {
                 let more = if others.len() > MAX_LISTED { " and more" } else { "" };
                 format!("{} has {}{more}", parents.join("."), others[..others.len().min(MAX_LISTED)].join(", "))

@@ -3,20 +3,21 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Location, Rule, dotted, pointer, pointer_keys};
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Location, Rule, dotted, pointer_keys};
 use rqchart_core::internal::{CUSTOM, CustomSchema};
 use rqchart_core::rules::elsewhere::{DROPPED_KEY, LOST_DIGITS, REMOVED_DEFAULTS};
 use serde_json::Value;
 
 use super::MAX_FINDINGS;
 use crate::Chart;
+use crate::render::own_chart::custom::visit;
 use crate::render::own_chart::writing::names::Names;
 use crate::values::Merged;
 
 pub(crate) fn findings(merged: &Merged<'_>, chart: &Chart, schema: &CustomSchema) -> Vec<Finding> {
     let mut findings = if chart.own_values().is_some() { removed_defaults(merged) } else { Vec::new() };
     let read_paths = LazyCell::new(|| read_paths(chart));
-    visit(merged.values(), &mut |path, value| match value {
+    visit(&merged.values()[CUSTOM], &mut |path, value| match value {
         _ if findings.len() >= MAX_FINDINGS => {}
         Value::Null if is_dropped(path, merged, schema) && !is_read(path, &read_paths) => {
             let message = "this key has no value and overrides no default, so templates don't get it, unlike in Helm";
@@ -39,7 +40,7 @@ pub(crate) fn keys_without_values(merged: &Merged<'_>, chart: &Chart, reason: &s
     ["not defined", "undefined", "`none`"].iter().find(|words| reason.contains(**words))?;
     let words: Vec<_> = reason.split(|c: char| !(c.is_alphanumeric() || "_.".contains(c))).collect();
     let (mut quoted, mut removed) = (Vec::new(), Vec::new());
-    visit(merged.values(), &mut |path, value| {
+    visit(&merged.values()[CUSTOM], &mut |path, value| {
         let Some(at) = value.is_null().then(|| merged.locate_key(path)).flatten() else { return };
         let (name, key) = (dotted(path), path.rsplit('/').next().unwrap_or_default());
         let line = format!("{}:{}:{}: {name} has no value, so templates don't get it", at.source, at.line, at.column);
@@ -61,20 +62,6 @@ pub(crate) fn keys_without_values(merged: &Merged<'_>, chart: &Chart, reason: &s
 fn warning(rule: &'static Rule, path: &str, location: Option<Location>, message: &str, hint: &str) -> Finding {
     let warning = Diagnostic { location, ..Diagnostic::warning(Code::InvalidValue, path, message).with_hint(hint) };
     Finding::from(warning).with_rule(rule).without_values()
-}
-
-/// Calls a function for each value below `custom`, with its JSON pointer. A null in a list is left out, because it stays there.
-pub(super) fn visit(values: &Value, visitor: &mut dyn FnMut(&str, &Value)) {
-    visit_below(&values[CUSTOM], &pointer("", CUSTOM), visitor);
-}
-
-fn visit_below(parent: &Value, path: &str, visitor: &mut dyn FnMut(&str, &Value)) {
-    let fields = parent.as_object().into_iter().flatten().map(|(key, value)| (pointer(path, key), value));
-    let items = parent.as_array().into_iter().flatten().enumerate().filter(|(_, item)| !item.is_null());
-    for (path, value) in fields.chain(items.map(|(index, item)| (format!("{path}/{index}"), item))) {
-        visitor(&path, value);
-        visit_below(value, &path, visitor);
-    }
 }
 
 /// Helm keeps a chart's defaults for an empty file. It also keeps those of a mapping that one layer empties, and a later one fills.

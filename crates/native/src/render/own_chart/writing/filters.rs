@@ -221,10 +221,13 @@ impl Call<'_> {
     }
 
     fn similar_path(&self) -> Option<String> {
+        let own_value = format!("custom.{}", self.path());
+        if self.lookup(&own_value).is_some() {
+            return Some(own_value);
+        }
         let Some((parent, key)) = self.path().rsplit_once('.') else {
             let defined = self.rewriting.variables.iter().filter(|name| self.lookup(name).is_some());
-            let own_value = Some(format!("custom.{}", self.path())).filter(|path| self.lookup(path).is_some());
-            return own_value.or_else(|| closest(self.path(), defined.map(String::as_str)).map(str::to_owned));
+            return closest(self.path(), defined.map(String::as_str)).map(str::to_owned);
         };
         let fields = self.lookup(parent)?;
         let others = fields.as_map()?.keys().filter_map(|name| name.as_str()).filter(|name| *name != key);

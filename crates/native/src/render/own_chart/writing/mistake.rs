@@ -4,7 +4,7 @@ use rqchart_core::diagnostic::printable;
 use rqchart_core::manual::MANUAL;
 use rqchart_yaml::writer::MAX_KEY;
 
-use super::names::Names;
+use super::names::{Binding, Names};
 use crate::Chart;
 use crate::render::own_chart::tags::Part;
 use crate::render::templates::{is_partial, too_large};
@@ -73,7 +73,17 @@ fn hint_for_name(part: &Part<'_>, chart: &Chart) -> Option<String> {
     let name = part.content();
     let is_unspaced = part.text().len() == name.len() + "{{}}".len() && !name.contains('.');
     let raw = || is_unspaced.then(|| Part::USE_RAW.to_owned());
+    let is_lost = |it: &Binding<'_>| it.name == name && it.is_set_in_loop && it.scope.end <= part.bytes.start;
+    if Names::of(part.name, part.template).bindings.iter().any(is_lost) {
+        return Some(hint_for_set_in_loop(name));
+    }
     hint_for_foreign_name(name, part.name, chart).or_else(raw)
+}
+
+pub(crate) fn hint_for_set_in_loop(name: &str) -> String {
+    format!(
+        "to keep its value after the loop, write {{% set_global {name} = … %}} in the loop. Otherwise, use another name there"
+    )
 }
 
 /// Returns a hint if a variable of a template is set only in an included file.

@@ -11,12 +11,15 @@ use tera::Value;
 use tera::value::Map;
 
 use super::empty_keys::EmptyKeys;
+use super::failed_value::FailedText;
 use super::mistake::{Missing, Mistake};
 use crate::render::templates::MAX_OUTPUT;
 use crate::values;
 
 pub(crate) const START: char = '\u{fffe}';
 const END: char = '\u{ffff}';
+/// How often a captured text can be a part of another.
+pub(crate) const MAX_DEPTH: usize = 8;
 
 thread_local! {
     /// Threads share the engine, so its filters can't have a state of their own.
@@ -40,6 +43,16 @@ pub(crate) enum Origin {
     Json,
     /// The filter `indent` has got this text.
     Unindented(String),
+}
+
+/// A text with values that `fromYaml` or `fromJson` has read. Only [`Purpose::InspectFiles`] notes it.
+pub(crate) struct Parsed {
+    /// The text with placeholders, and without them.
+    pub(crate) draft: String,
+    pub(crate) text: String,
+    pub(crate) is_json: bool,
+    /// How many placeholders the pass had by then.
+    earlier_values: usize,
 }
 
 /// A value that Tera treats differently than Helm.
@@ -74,7 +87,9 @@ pub(crate) struct Recording {
     pub(crate) origins: BTreeMap<String, Origin>,
     /// The results of `tpl`, `fromJson` and `fromYaml`.
     pub(super) derived: Vec<Value>,
+    pub(crate) parsed: Vec<Parsed>,
     pub(crate) tpl_variables: Map,
+    pub(crate) failed_text: Option<FailedText>,
     /// The variables that `_shared.tera` has set.
     pub(super) shared: Map,
     pub(super) empty_keys: EmptyKeys,
@@ -97,7 +112,9 @@ impl Recording {
             oddities: BTreeMap::new(),
             origins: BTreeMap::new(),
             derived: Vec::new(),
+            parsed: Vec::new(),
             tpl_variables,
+            failed_text: None,
             shared: Map::new(),
             empty_keys,
             has_exponents: false,
@@ -139,6 +156,40 @@ impl Recording {
             is_needed.then(|| recording.add(Self::NO_SITE, text.as_str().into()).to_string())
         };
         Self::with_current(placeholder).flatten().unwrap_or(text)
+    }
+
+    /// Notes a text that a filter is about to parse, if the pass inspects files. Then returns it without its placeholders.
+    pub(crate) fn note_parsed(draft: &str, is_json: bool) -> Option<String> {
+        let note = |recording: &mut Self| {
+            (recording.purpose == Purpose::InspectFiles && draft.contains(START)).then_some(())?;
+            let mut text = draft.to_owned();
+            for _ in 0..MAX_DEPTH {
+                text = recording.exact_text(&recording.without_comment_signs(&text)).0;
+            }
+            recording.size += text.len();
+            let earlier_values = recording.values.len();
+            recording.parsed.push(Parsed { draft: draft.to_owned(), text: text.clone(), is_json, earlier_values });
+            Some(text)
+        };
+        Self::with_current(note).flatten()
+    }
+
+    /// Removes the `#` before each placeholder for the entries of the filter `yaml`.
+    fn without_comment_signs(&self, draft: &str) -> String {
+        let mut text = draft.to_owned();
+        for (bytes, written) in self.find(draft).into_iter().rev() {
+            let origin = written.value.as_str().and_then(|text| self.origins.get(text));
+            if matches!(origin, Some(Origin::Yaml(value)) if !value.is_string()) && draft[..bytes.start].ends_with('#')
+            {
+                text.remove(bytes.start - 1);
+            }
+        }
+        text
+    }
+
+    /// Returns the site of the first expression that was written after a text was parsed.
+    pub(crate) fn site_after(&self, parsed: &Parsed) -> Option<usize> {
+        self.values[parsed.earlier_values..].iter().map(|written| written.site).find(|site| *site != Self::NO_SITE)
     }
 
     /// Keeps a value, and returns its placeholder.

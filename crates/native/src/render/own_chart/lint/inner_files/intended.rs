@@ -5,12 +5,11 @@
 
 use rqchart_yaml::writer;
 
-use crate::render::own_chart::writing::placeholders::{Origin, Recording, START, Written};
+use crate::render::own_chart::writing::placeholders::{MAX_DEPTH, Origin, Recording, START, Written};
 use crate::render::split::indent;
 use crate::render::templates::MAX_OUTPUT;
 
-/// How often a captured text can be a part of another.
-const MAX_DEPTH: usize = 8;
+pub(super) const EXTENSIONS: [&str; 3] = [".yaml", ".yml", ".json"];
 
 pub(super) struct File<'a> {
     /// Its text with placeholders.
