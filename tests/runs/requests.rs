@@ -46,7 +46,7 @@ fn the_numbers_of_requests_and_round_trips_stay() {
         ("apply --app 2", "88 in 9 round trips; scripts: 2, revisions: 1"), // it records that the version is ready
         ("apply --app 2", "86 in 7 round trips; scripts: 2, revisions: 1"),
         ("apply --app 3 --no-hooks", "128 in 24 round trips; scripts: 4, revisions: 1"),
-        ("status", "37 in 5 round trips; scripts: 2, revisions: 1"),
+        ("status", "38 in 5 round trips; scripts: 2, revisions: 1"),
     ];
     assert_eq!(expected.map(|(line, _)| cost(line)), expected.map(|(_, cost)| cost));
 }

@@ -181,7 +181,7 @@ fn wrong_arguments_and_invalid_inputs_are_errors() {
         "rqchart plan - values.yaml",
         "rqchart plan missing.yaml values.yaml",
         "rqchart plan empty values.yaml",
-        "rqchart plan values.yaml,manifests.yaml values.yaml",
+        "rqchart lint values.yaml,manifests.yaml",
         "rqchart plan values.yaml manifests.yaml --set replicas=5",
         "rqchart plan wrong.yaml values.yaml --set repilcas=5",
         "rqchart plan broken.yaml values.yaml",

@@ -68,7 +68,9 @@ fn are_random(name: &str, old: &str, new: &str) -> bool {
     let is_version = name_words.split(['_', '-', '.']).any(|word| VERSION_WORDS.contains(&word));
     // A bcrypt hash has a new salt each time, and its password stays valid.
     let is_hash = ["$2a$", "$2b$", "$2y$"].iter().any(|start| old.contains(start));
-    let is_word = |text: &str| text.len() >= 8 && !text.contains(char::is_whitespace);
+    let is_structured = |text: &str| text.contains('\n') || text.contains("://") || text.starts_with("{\"");
+    // Helm's `randAscii` has spaces, too.
+    let is_word = |text: &str| text.len() >= 8 && !is_structured(text) && (names_secret(name) || !text.contains(' '));
     if is_version && !names_secret(name) || is_hash || !is_word(old) || !is_word(new) {
         return false;
     }
@@ -104,6 +106,7 @@ mod tests {
             ("ENCRYPTION_KEY", "q7RkP2mXv9LbT4nWc8Zd", "Hs3VfY6jKe1NuA5gBt0x", true),
             ("a", "q7RkP2mXv9LbT4nWc8Zd", "Hs3VfY6jKe1NuA5gBt0xm2Qp", true),
             ("admin-password", "kqzrvmwp", "hjdxcybn", true),
+            ("password", "k$q z(rv]mwp", "h~j'dx cy@bn", true),
             ("id", "3f2b8c1e-7a4d-4e9b-a1c6-5d8f0e2b7c93", "b91d47a0-c2e5-4f38-86b7-e04a9c3d1f65", true),
             ("APP_KEY", "base64:q7RkP2mXv9LbT4nWc8ZdHs3VfY6j", "base64:Ke1NuA5gBt0xm2QpW8eR4tY7uI9o", true),
             ("url", "postgres://a:q7RkP2mXv9Lb@db:5432/a", "postgres://a:Hs3VfY6jKe1N@db:5432/a", true),
