@@ -208,8 +208,8 @@ fn wrong_arguments_and_invalid_inputs_are_errors() {
     $ rqchart plan empty values.yaml
     ! error: empty contains neither a chart nor manifests
     exit 2
-    $ rqchart plan values.yaml,manifests.yaml values.yaml
-    ! error: values.yaml,manifests.yaml: some of these files are values, and some are manifests
+    $ rqchart lint values.yaml,manifests.yaml
+    ! error: values.yaml,manifests.yaml has both values and manifests: give the manifests with -f
     exit 2
     $ rqchart plan values.yaml manifests.yaml --set replicas=5
     ! error: NEW consists of manifests, so value flags can't change it

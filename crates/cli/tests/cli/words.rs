@@ -365,7 +365,7 @@ fn help_and_version_go_to_standard_output() {
     Values:
           --preset <EXAMPLE>        Start with the values of an example (see rqchart show examples)
           --from-link <LINK>        Start with the values and the release of a link from the web configurator
-      -f, --values <FILE>           YAML file with values, or - for standard input; later files win
+      -f, --values <FILE>           File with values or with the application's manifests, or - for standard input; later values win
           --set <KEY=VALUE>         Set values: replicas=5,image.tag=10.2.7
           --set-string <KEY=TEXT>   Set values as text, also if they look like numbers or booleans
           --set-json <KEY=JSON>     Set values as JSON: tolerations=[{"key":"db"}], or a whole object
