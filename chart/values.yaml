@@ -31,8 +31,9 @@ membership:
   # knows `replicas`, so always scale through these values: a member beyond `replicas` that doesn't answer is removed.
   prune: false
   # Disaster recovery: rebuilds the cluster from the data of one pod, after a majority of the voters' disks is lost for
-  # good. Rows that only the lost disks had are gone. Apply this, then delete that pod: the recovery starts when it
-  # restarts, and the other pods join it. Remove the setting when all pods are Ready.
+  # good. Rows that only the lost disks had are gone. `rqchart recover` does all this for you. By hand, apply this, then
+  # delete that pod: the recovery starts when it restarts, and the other pods join it. Remove the setting when all pods
+  # are Ready.
   recovery: null
 
 # A pool of read-only pods: a second StatefulSet without votes, with its own size, volumes and Service.
@@ -226,7 +227,8 @@ auth:
   # A Secret with all credentials, which `rqchart users` can make: `users.json` (rqlited's user file), `probe-password`
   # and `member-password` (without colons). The file needs the users `rqchart-probe` (permissions ready, status) and
   # `rqchart-member` (join, join-read-only, remove, cdc-hwm-update); with backup.scheduled also `rqchart-backup`
-  # (backup) and the key `backup-password`. rqlited reads the Secret only at start: after a change, change `revision`.
+  # (backup) and the key `backup-password`. rqlited reads the Secret only at start. After a change, `rqchart apply`
+  # restarts the pods; with other tools, change `revision`.
   existingSecret: null
   # Users with their passwords, instead of existingSecret. They are rendered as a Secret, so keep your values secret
   # too.
@@ -245,8 +247,8 @@ auth:
 tls:
   # TLS between clients and nodes (HTTPS). null means plain HTTP.
   client: null
-  # TLS between nodes (Raft). null means none. Nodes with and without TLS can't talk to each other: scale to 0 before
-  # you turn it on or off, and back afterwards.
+  # TLS between nodes (Raft). null means none. Nodes with and without TLS can't talk to each other, so `rqchart apply`
+  # stops all pods to turn it on or off. For other tools, `rqchart plan` prints the steps.
   node: null
 
 # Metrics for Prometheus, alerts and a dashboard.
@@ -374,8 +376,8 @@ cdc:
   # The URL that changes are sent to. null sends none, unless endpointSecret is set. Don't put credentials into it: it
   # is rendered into a ConfigMap.
   endpoint: null
-  # A Secret with the URL, if it contains a user, password or token. rqlited reads it only at start: after a change,
-  # change `revision`.
+  # A Secret with the URL, if it contains a user, password or token. rqlited reads it only at start. After a change,
+  # `rqchart apply` restarts the pods; with other tools, change `revision`.
   endpointSecret: null
   # A name for this cluster in the sent changes, for receivers of several clusters.
   serviceId: null

@@ -288,7 +288,11 @@ pub fn majority_is_repaired(release: &Release) -> Outcome {
     crate::certificates::while_writing(release, || {
         for (pod, step) in [("rqdb-0", "Handing over"), ("rqdb-1", "Deleting")] {
             let rebuild = format!("recover rqdb -n {} --rebuild {pod}", release.namespace);
-            release.expect("rqchart status --rows", 1, &["NOT healthy", "0 of 3 voters may fail", &rebuild])?;
+            release.expect(
+                "rqchart status --rows",
+                1,
+                &["NOT healthy", "can't lose another of its 3 voters", &rebuild],
+            )?;
             release.kill_at(&format!("{rebuild} --yes"), step)?;
             release.expect(&format!("rqchart {rebuild} --yes"), i32::from(pod == "rqdb-0"), &["are members again"])?;
         }

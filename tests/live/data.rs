@@ -83,7 +83,7 @@ pub fn kill_restore(release: &Release) -> Outcome {
         }
         release.ok(&format!("rqchart {restore}"))?;
         release.expect_rows(&[rows])?;
-        release.expect("rqchart status", 0, &["1 of 3 voters may fail"])?;
+        release.expect("rqchart status", 0, &["the loss of 1 of 3 voters"])?;
         before = rows;
     }
     Ok(())
@@ -124,7 +124,7 @@ pub fn with_kubectl_alone(release: &Release) -> Outcome {
     run(back_up)?;
     release.execute("DELETE FROM t WHERE id > 10")?;
     run(restore)?;
-    release.expect("rqchart status --rows", 0, &["1 of 3 voters may fail"])?;
+    release.expect("rqchart status --rows", 0, &["the loss of 1 of 3 voters"])?;
     release.expect_rows(&[1000])?;
     release.lose_disks(&[0, 1])?;
     release.wait_for("rqchart status", 1, &["[disks-lost]"])?;

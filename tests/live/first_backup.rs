@@ -48,7 +48,7 @@ pub fn interrupted_during_the_load(release: &Release) -> Outcome {
         release.signal_at(&from_copy, step, signal)?;
         release.expect("rqchart status", 1, &["[clients-locked-out]", "run the same command again"])?;
         release.expect(&format!("rqchart {from_copy}"), 0, &["Restored"])?;
-        release.expect("rqchart status", 0, &["1 of 3 voters may fail"])?;
+        release.expect("rqchart status", 0, &["the loss of 1 of 3 voters"])?;
         release.expect_rows(&[1000])?;
     }
     Ok(())

@@ -45,7 +45,7 @@ pub fn tutorial(release: &Release) -> Outcome {
     );
     assert_eq!(output.matches(r#"[[1,"fiona"]]"#).count(), 2, "{output}");
     // The table of `status` depends on the nodes.
-    let is_of_status = |line: &&str| ["POD ", "% of ", " may fail: "].iter().any(|part| line.contains(part));
+    let is_of_status = |line: &&str| ["POD ", "% of ", " voters: any "].iter().any(|part| line.contains(part));
     for line in shown.iter().flat_map(|(_, block)| block.lines()).filter(|line| !is_of_status(line)) {
         assert!(output.lines().any(|real| is_shown_as(real, line)), "no line is like {line:?}:\n{output}");
     }
@@ -79,7 +79,7 @@ pub fn recover_through_git(release: &Release) -> Outcome {
     release.ok("kubectl delete pod rqdb-2")?;
     release.wait_until_healthy()?;
     release.apply()?;
-    release.expect("rqchart status --rows", 0, &["1 of 3 voters may fail"])?;
+    release.expect("rqchart status --rows", 0, &["the loss of 1 of 3 voters"])?;
     release.expect_rows(&[1000])
 }
 
@@ -118,7 +118,7 @@ pub fn replace_a_ca(release: &Release) -> Outcome {
         "for i in 0 1 2; do openssl s_client -CAfile new-ca.crt -verify_return_error -connect {address}; done"
     ))?;
     step(2)?;
-    release.expect("rqchart status --rows", 0, &["1 of 3 voters may fail"])?;
+    release.expect("rqchart status --rows", 0, &["the loss of 1 of 3 voters"])?;
     release.expect("rqchart shell -c 'SELECT count(*) FROM t'", 0, &["1000"]).map(drop)
 }
 
@@ -150,7 +150,7 @@ pub fn rotate_passwords(release: &Release) -> Outcome {
                 format!("{recipe} has changed {changed:?}")
             })?;
             release.lose_disks(&[1])?;
-            release.wait_for("rqchart status", 0, &["1 of 3 voters may fail"])?;
+            release.wait_for("rqchart status", 0, &["the loss of 1 of 3 voters"])?;
             release.expect("rqchart backup --job", 0, &["can be restored"])?;
         }
         Ok(())
@@ -172,6 +172,6 @@ pub fn rotate_passwords_without_claims(release: &Release) -> Outcome {
     release.answer_yes(&commands.join("\n"))?;
     require(pod_passwords(release)?[1] != before[1], || "the password is the same".to_owned())?;
     release.ok("kubectl delete pod rqdb-1")?;
-    release.wait_for("rqchart status", 0, &["1 of 3 voters may fail"])?;
+    release.wait_for("rqchart status", 0, &["the loss of 1 of 3 voters"])?;
     release.expect_rows(&[1000])
 }

@@ -26,14 +26,14 @@ pub fn pause_and_resume(release: &Release) -> Outcome {
 
     release.expect("rqchart plan --from-cluster values.yaml -r rqdb -n $NAMESPACE", 0, &["5 pods start again"])?;
     release.ok(&apply(""))?;
-    release.expect("rqchart status", 0, &["2 of 5 voters may fail"])?;
+    release.expect("rqchart status", 0, &["the loss of 2 of 5 voters"])?;
     release.expect_rows(&[1000])?;
 
     // The same with kubectl, as for GitOps.
     release.ok("rqchart template rqdb -n $NAMESPACE -f values.yaml --set paused=true | kubectl apply -f -")?;
     release.ok("kubectl wait pod -l app.kubernetes.io/component=database --for=delete --timeout=5m")?;
     release.apply()?;
-    release.wait_for("rqchart status", 0, &["2 of 5 voters may fail"])?;
+    release.wait_for("rqchart status", 0, &["the loss of 2 of 5 voters"])?;
     release.expect_rows(&[1000])?;
 
     release.ok("kubectl scale statefulset rqdb --replicas 0")?;

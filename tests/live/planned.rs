@@ -56,7 +56,7 @@ pub fn script_of_another_state(release: &Release) -> Outcome {
     release.ok(&format!("{APPLY} --set replicas=3"))?;
     release.expect("sh install.sh --yes", 2, &["exists, but the steps would install it"])?;
     release.expect("sh change.sh --yes", 2, &["is another one with the same name"])?;
-    release.expect("rqchart status", 0, &["1 of 3 voters may fail"])?;
+    release.expect("rqchart status", 0, &["the loss of 1 of 3 voters"])?;
     plan("change.sh", "--set replicas=3,podLabels.a=b --fail-on never")?;
     release.expect("TIMEOUT=120 sh change.sh --yes", 0, &["Done."]).map(drop)
 }

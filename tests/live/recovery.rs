@@ -11,7 +11,7 @@ use crate::release::Release;
 const RECOVER: &str = "rqchart recover --yes";
 
 fn check_repaired(release: &Release) -> Outcome {
-    release.expect("rqchart status --rows", 0, &["1 of 3 voters may fail", "have the same rows"])?;
+    release.expect("rqchart status --rows", 0, &["the loss of 1 of 3 voters", "have the same rows"])?;
     release.expect_rows(&[1000])
 }
 
@@ -107,7 +107,7 @@ pub fn waiting_pod(release: &Release) -> Outcome {
         release.expect(
             RECOVER,
             0,
-            &["Starting rqdb-1 ahead of its turn", "not all pods are back", "0 of 3 voters may fail"],
+            &["Starting rqdb-1 ahead of its turn", "not all pods are back", "can't lose another of its 3 voters"],
         )?;
         release.ok(uid)
     };

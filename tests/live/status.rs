@@ -15,7 +15,7 @@ use crate::release::{Release, setting};
 const STATUS: &str = "rqchart status";
 
 pub fn healthy(release: &Release) -> Outcome {
-    let screen = release.expect(STATUS, 0, &["1 of 3 voters may fail", "leader", version::rqlite(), "% of "])?;
+    let screen = release.expect(STATUS, 0, &["the loss of 1 of 3 voters", "leader", version::rqlite(), "% of "])?;
     let shared_nodes = release.ok("kubectl get pods -o custom-columns=NODE:.spec.nodeName | sort | uniq -d")?;
     assert_eq!(screen.contains("warning[one-node]"), !shared_nodes.is_empty(), "{screen}");
     assert_eq!(screen.contains("Certificates: "), release.is_secured(), "{screen}");
@@ -50,7 +50,7 @@ pub fn broken(release: &Release) -> Outcome {
     ] {
         release
             .ok(&format!(r#"kubectl patch statefulset rqdb -p '{{"spec": {{"template": {{"spec": {change}}}}}}}'"#))?;
-        release.wait_for(STATUS, 1, &["0 of 3 voters may fail", "[update-stopped]", texts[0], texts[1]])?;
+        release.wait_for(STATUS, 1, &["can't lose another of its 3 voters", "[update-stopped]", texts[0], texts[1]])?;
         release.ok("kubectl rollout undo statefulset/rqdb; kubectl delete pod rqdb-2")?;
         release.wait_until_healthy()?;
     }
@@ -68,10 +68,10 @@ pub fn broken(release: &Release) -> Outcome {
 
 pub fn member_without_pod(release: &Release) -> Outcome {
     release.ok("kubectl scale statefulset rqdb --replicas=3")?;
-    let texts = ["[member-without-pod]: the member rqdb-3", "the member rqdb-4", "0 of 5 voters may fail"];
+    let texts = ["[member-without-pod]: the member rqdb-3", "the member rqdb-4", "can't lose another of its 5 voters"];
     release.wait_for(STATUS, 1, &texts)?;
     release.ok(r"printf '.remove rqdb-4\n.remove rqdb-3\n' | rqchart shell")?;
-    release.wait_for(STATUS, 0, &["1 of 3 voters may fail"])
+    release.wait_for(STATUS, 0, &["the loss of 1 of 3 voters"])
 }
 
 /// The values give each pod a disk of 100 MiB in memory.
@@ -93,7 +93,7 @@ pub fn full_disk(release: &Release) -> Outcome {
     assert_eq!(screen.find("error["), screen.find("error[disk-nearly-full]"), "{screen}");
     // Its container may be between two starts.
     release.wait_for("kubectl exec rqdb-1 -c rqlite -- rm -f /rqlite/file/filler", 0, &[])?;
-    release.wait_for("rqchart status --rows", 0, &["1 of 3 voters may fail", "have the same rows"])
+    release.wait_for("rqchart status --rows", 0, &["the loss of 1 of 3 voters", "have the same rows"])
 }
 
 /// One pod is started without the chart's script, and so founds a cluster of its own.

@@ -11,8 +11,9 @@ pub(crate) use rqchart::Operation;
 use rqchart::chart::{ChartReference, NamedChart};
 use rqchart::uploads::Upload;
 use rqchart::values::{Layer, Merged};
-use rqchart::{Chart, Input, Rendered, Renderer, Target};
-use rqchart_core::diagnostic::Finding;
+use rqchart::{Chart, Input, Rendered, Renderer, Target, import};
+use rqchart_core::diagnostic::{Code, Finding};
+use rqchart_core::plan::quoted;
 
 use crate::failure::Failure;
 use crate::flags::{PlaceArgs, ValueArgs};
@@ -169,8 +170,28 @@ impl Release<'_> {
         }
         self.target.versions().map_err(|findings| Failure::findings(&findings))?;
         let mut rendered = input.run_with(operation, &self.sources.application)?;
+        if self.chart_source.is_none() {
+            suggest_import(&mut rendered.findings);
+        }
         rendered.findings.extend(link_findings.into_iter().map(Finding::from));
         rendered.findings.extend(self.sources.pipe_findings());
         Ok(rendered)
     }
+}
+
+/// Names the command for values of rqlite's official chart, in the hint of the first such key in a file.
+fn suggest_import(findings: &mut [Finding]) {
+    let is_official = |finding: &&mut Finding| {
+        let is_in_file = finding.location.as_ref().is_some_and(|at| !at.source.starts_with("--"));
+        finding.code == Code::UnknownKey && is_in_file && import::helm::has_key(&finding.dotted_path())
+    };
+    let Some(finding) = findings.iter_mut().find(is_official) else { return };
+    let file = finding.location.as_ref().map_or("-", |at| &at.source);
+    let file = if file == display_name("-") { "-".into() } else { quoted(file) };
+    let advice = format!("To convert values of rqlite's official Helm chart, run rqchart import helm {file}");
+    finding.hint = Some(match finding.hint.take() {
+        Some(hint) if hint.ends_with('?') => format!("{hint} {advice}"),
+        Some(hint) => format!("{hint}. {advice}"),
+        None => advice,
+    });
 }

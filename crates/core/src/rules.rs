@@ -46,7 +46,7 @@ pub use rqlited::{check_command_line, is_reserved_argument, is_tuning_argument};
 pub use crate::compat::findings::check;
 #[doc(hidden)] // for the other crates
 pub use {
-    access::open_entrance,
+    access::{is_bcrypt_hash, open_entrance},
     exposure::{exposes_database, is_entrance},
     table::elsewhere,
 };
@@ -74,7 +74,7 @@ pub fn all() -> impl Iterator<Item = &'static Rule> {
 /// let findings = rules::findings(&Topology::from_values(values, &release));
 /// assert_eq!(
 ///     findings[0].to_string(),
-///     "warning[even-voters]: replicas: with 4 voters, 1 may fail, the same as with 3 (use 3 or 5)"
+///     "warning[even-voters]: replicas: 4 voters survive the loss of 1, the same as 3 (use 3 or 5)"
 /// );
 /// assert_eq!(findings[0].rule.unwrap().id, "voter-count");
 /// ```

@@ -48,7 +48,7 @@ impl Summary {
     /// let summary = Summary::of(&Topology::from_values(Values::default(), &release));
     /// assert_eq!((summary.voters, summary.quorum, summary.may_lose), (3, 2, 1));
     /// assert_eq!(summary.sentences, [
-    ///     "3 voters: a write needs 2 of them, so 1 may fail.",
+    ///     "3 voters: a write needs 2 of them, so the cluster survives the loss of 1.",
     ///     "A node drain evicts 1 pod at a time.",
     ///     "All pods together request 300m of CPU, 384Mi of memory and 30Gi of volumes.",
     /// ]);
@@ -98,8 +98,10 @@ fn tolerance(cluster: &Cluster) -> String {
     let Cluster { voters, majority, tolerated_losses, .. } = cluster;
     match (voters, tolerated_losses) {
         (1, _) => "1 voter: each of its restarts is an outage, and its disk has the only copy of the data.".to_owned(),
-        (_, 0) => format!("{voters} voters: a write needs {majority} of them, so none may fail."),
-        _ => format!("{voters} voters: a write needs {majority} of them, so {tolerated_losses} may fail."),
+        (_, 0) => format!("{voters} voters: a write needs {majority} of them, so the cluster can't lose any."),
+        _ => format!(
+            "{voters} voters: a write needs {majority} of them, so the cluster survives the loss of {tolerated_losses}."
+        ),
     }
 }
 
@@ -283,16 +285,22 @@ mod tests {
         assert_eq!(
             sentences(2)[..2],
             [
-                "2 voters: a write needs 2 of them, so none may fail.",
+                "2 voters: a write needs 2 of them, so the cluster can't lose any.",
                 "The disruption budget doesn't allow any pod to be evicted, so node drains block.",
             ]
         );
-        assert_eq!(sentences(3)[..2], ["3 voters: a write needs 2 of them, so 1 may fail.", drain]);
-        assert_eq!(sentences(5)[..2], ["5 voters: a write needs 3 of them, so 2 may fail.", drain]);
+        assert_eq!(
+            sentences(3)[..2],
+            ["3 voters: a write needs 2 of them, so the cluster survives the loss of 1.", drain]
+        );
+        assert_eq!(
+            sentences(5)[..2],
+            ["5 voters: a write needs 3 of them, so the cluster survives the loss of 2.", drain]
+        );
         assert_eq!(
             sentences(7)[..3],
             [
-                "5 voters: a write needs 3 of them, so 2 may fail.",
+                "5 voters: a write needs 3 of them, so the cluster survives the loss of 2.",
                 "Without a vote: 2 non-voters. Writes don't wait for them.",
                 drain,
             ]
@@ -303,7 +311,7 @@ mod tests {
     fn the_json_keys_are_those_that_the_page_reads() {
         let summary = json!(summarize(&json!({ "replicas": 7, "maxVoters": 5, "readers": { "replicas": 2 } })));
         let sentences = [
-            "5 voters: a write needs 3 of them, so 2 may fail.",
+            "5 voters: a write needs 3 of them, so the cluster survives the loss of 2.",
             "Without a vote: 2 non-voters and 2 readers. Writes don't wait for them.",
             "A node drain evicts 1 pod at a time.",
             "A node drain evicts 1 reader at a time.",

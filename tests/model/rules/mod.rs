@@ -229,6 +229,7 @@ fn every_rule_has_a_test_case() {
         "helm-template",
         "encrypted-values",
         "secret-placeholder",
+        "invalid-image",
         "unusable-issuer",
         "old-chart",
         "outdated-scripts",

@@ -23,6 +23,13 @@ pub(super) fn cases() -> Vec<Case> {
                 "error reserved-name /auth/users/1/username",
             ],
         ),
+        (
+            json!({ "auth": { "probePassword": "x", "memberPassword": "x", "users": [
+                { "username": "a", "password": format!("$2a$10${}", "x".repeat(53)), "permissions": ["all"] },
+                { "username": "b", "password": "$2a$10$short", "permissions": ["all"] },
+            ] } }),
+            vec!["warning invalid-value /auth/users/0/password"],
+        ),
         (json!({ "auth": { "probePassword": "x" } }), vec!["error unused-value /auth/probePassword"]),
         (
             json!({ "auth": { "anonymous": ["ready", "status", "query"], "probePassword": "x", "memberPassword": "x" } }),

@@ -40,6 +40,10 @@ pub(super) fn translate(
 ) -> Result<Vec<OsString>, Failure> {
     let mut rest: VecDeque<_> = arguments.collect();
     let mut done: Vec<_> = rest.pop_front().into_iter().collect();
+    if rest.front().is_some_and(|first| first == "help") {
+        rest.pop_front();
+        rest.push_back("--help".into());
+    }
     let path = take_subcommands(program, &mut rest);
     done.extend(path.iter().map(|command| command.get_name().into()));
     let (command, name) = (path.last().copied().unwrap_or(program), path.first().map_or("", |it| it.get_name()));
@@ -218,12 +222,13 @@ impl Translation<'_> {
             ("test", 0) => {
                 self.refusals.push("test takes no release. To check a running one, use rqchart status".to_owned());
             }
-            ("", 0) if text == "registry" => {
-                self.refusals.push("rqchart uses the logins of Helm and Docker. Run helm registry login".to_owned());
-            }
             ("", 0) if ["repo", "dependency", "dep", "pull", "search"].contains(&&*text) => self.refusals.push(format!(
                 "rqchart needs no `{text}`: it has a chart built in, and pulls one with an oci:// address itself. Leave this command out"
             )),
+            (_, 0) if self.command.has_subcommands() => match table::find_command(self.name, &text) {
+                Some(advice) => self.refusals.push(advice.to_owned()),
+                None => self.done.push(argument),
+            },
             _ => self.done.push(argument),
         }
     }

@@ -1,12 +1,13 @@
 //! `rqchart apply`: installs or changes a release. `install` and `upgrade` only add the refusals of Helm.
 
+mod stored_values;
+
 use clap::Args;
 use rqchart::Chart;
 use rqchart::internal::SecretSearch;
 use rqchart_core::internal::remove_chart_key;
 use rqchart_core::plan::Source;
 use rqchart_live::{Cluster, Desired, Revision, RevisionStatus};
-use serde_json::Value;
 
 use crate::failure::Failure;
 use crate::flags::{ChartArgs, FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
@@ -17,6 +18,7 @@ use crate::plan::side::template_command;
 use crate::release::{Operation, Release, Releases};
 use crate::verdict::Verdict;
 use crate::{output, report};
+use stored_values::StoredValues;
 
 #[derive(Debug, Args)]
 #[command(after_help = EXIT_CODES)]
@@ -105,13 +107,17 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
         releases.place.kube_version = target.kube_version;
         // This runs a second time if the user asks to keep the stored values.
         loop {
-            let mut drops_values = false;
-            if args.from_copy.is_none() {
+            let (mut drops_values, mut presets) = (false, Some(args.values.presets.clone()));
+            if args.from_copy.is_none() && !args.reset_values {
                 if reuses_values {
                     releases.reuse(&Box::pin(cluster.current_values(&name)).await?)?;
-                } else if !args.reset_values && !releases.sources.has_file_with_content() {
+                }
+                let stored = StoredValues::read(&cluster, &name).await;
+                if reuses_values {
+                    presets = stored.and_then(|stored| stored.presets_with(&args.values.presets));
+                } else if let Some(stored) = stored {
                     let values = releases.single(Some(&name))?.values().into_values();
-                    drops_values = warn_of_dropped(&cluster, &name, &values).await;
+                    drops_values = stored.warn_of_dropped(&values, releases.sources.has_file_with_content());
                 }
             }
             let renderer = releases.single(Some(&name))?.renderer;
@@ -119,6 +125,7 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
             let Some(desired) = args.render(&name, &releases)? else {
                 return Ok(Verdict::Findings);
             };
+            let desired = desired.with_presets(presets);
             let verdict = match &args.from_copy {
                 Some(backup) => Some(Box::pin(change.install_from_copy(&cluster, &desired, backup)).await?),
                 None => Box::pin(change.make_or_keep(&cluster, &desired, args.create_namespace, drops_values)).await?,
@@ -205,43 +212,4 @@ impl ApplyArgs {
 fn is_first_install(history: &[Revision]) -> bool {
     history.first().is_some_and(|first| first.is_install)
         && history.iter().all(|revision| revision.status != RevisionStatus::Succeeded)
-}
-
-/// Warns of stored values that the new ones leave out. Returns whether there are any.
-async fn warn_of_dropped(cluster: &Cluster, name: &str, new: &Value) -> bool {
-    let history = cluster.history(name).await.unwrap_or_default(); // the plan reports this error
-    let Some(last) = history.iter().rfind(|revision| revision.status != RevisionStatus::Reverted) else { return false };
-    let keys = dropped_keys(&last.values, new, "");
-    if !keys.is_empty() {
-        report::warning(&format!(
-            "these values of revision {} fall back to their defaults: {}. To keep them, add --reuse-values. To drop them without \
-             this warning, add --reset-values",
-            last.number,
-            keys.join(", ")
-        ));
-    }
-    !keys.is_empty()
-}
-
-/// Returns the paths that only the old values set.
-fn dropped_keys(old: &Value, new: &Value, prefix: &str) -> Vec<String> {
-    let dropped =
-        |(key, old): (&String, &Value)| match (old.as_object().is_some_and(|map| !map.is_empty()), new.get(key)) {
-            (true, None | Some(Value::Object(_))) => dropped_keys(old, &new[key], &format!("{prefix}{key}.")),
-            (false, None) => vec![format!("{prefix}{key}")],
-            (_, Some(_)) => Vec::new(),
-        };
-    old.as_object().into_iter().flatten().flat_map(dropped).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    #[test]
-    fn only_keys_that_nobody_has_set_again_are_dropped() {
-        let old = json!({ "auth": { "users": [1] }, "image": { "tag": "a", "registry": "b" }, "tls": { "a": 1 }, "pdb": null });
-        let new = json!({ "image": { "tag": "c" }, "tls": null });
-        assert_eq!(super::dropped_keys(&old, &new, ""), ["auth.users", "image.registry", "pdb"]);
-    }
 }

@@ -3,6 +3,7 @@
 mod files;
 
 use std::env;
+use std::io::{self, IsTerminal as _};
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
@@ -58,6 +59,7 @@ pub(crate) fn run(args: &LintArgs) -> Result<Verdict, Failure> {
         let report = fleet::lint(&Fleet::read(folder, &args.values)?, &options)?;
         if args.output == ReportFormat::Text {
             report.print("");
+            confirm_if_clean(report.checked());
         } else {
             print(args, report.checked(), true)?;
             report.print_notes("");
@@ -111,6 +113,13 @@ fn check_values(args: &LintArgs, name: Option<&str>) -> Result<(Checked, Vec<Str
     Ok((Checked { file: args.values.files.last().cloned(), findings }, notes))
 }
 
+/// Tells a person that the command has run. Programs get no output without findings.
+fn confirm_if_clean(checked: &[Checked]) {
+    if io::stderr().is_terminal() && checked.iter().all(|checked| checked.findings.is_empty()) {
+        report::lines("No problems found.");
+    }
+}
+
 fn print(args: &LintArgs, checked: &[Checked], are_files: bool) -> Result<(), Failure> {
     let repository = || Repository::find(&env::current_dir().unwrap_or_default());
     output::print(&match args.output {
@@ -120,6 +129,7 @@ fn print(args: &LintArgs, checked: &[Checked], are_files: bool) -> Result<(), Fa
             } else {
                 report::findings(&checked[0].findings);
             }
+            confirm_if_clean(checked);
             return Ok(());
         }
         ReportFormat::Json if are_files => report::json::report_files(checked),

@@ -274,8 +274,9 @@ fn format_plan(
     context: &KubeContext,
     sets: impl Fn() -> Vec<PlannedSet>,
 ) -> String {
-    for step in &mut plan.steps {
-        step.use_context(context);
+    match format {
+        PlanFormat::Text | PlanFormat::Markdown => crate::plan::text::write_commands(&mut plan, context),
+        PlanFormat::Script | PlanFormat::Json => plan.steps.iter_mut().for_each(|step| step.use_context(context)),
     }
     match format {
         PlanFormat::Text => crate::plan::text::for_stdout(&plan),

@@ -11,6 +11,7 @@ use std::path::Path;
 
 use clap::Args;
 use rqchart_core::internal::{POD_USERS, is_harmful_without_password};
+use rqchart_core::rules::is_bcrypt_hash;
 use rqchart_core::schema::Reference;
 use rqchart_core::settings::{Auth, DnsLabel, DnsName, Password, Permission, User, Username};
 use rqchart_core::topology::{BACKUP_USER, CDC_PERMISSION, MEMBER_USER, PROBE_USER};
@@ -75,7 +76,7 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
     let names: BTreeSet<&str> =
         permissions.keys().map(String::as_str).chain(POD_USERS).filter(|name| *name != "*").collect();
     let mut passwords = match &args.passwords {
-        Some(file) => read_passwords(file, &files::read_text(file)?, &names, &mut problems),
+        Some(file) => read_passwords(file, &read_password_file(file)?, &names, &mut problems),
         None => BTreeMap::new(),
     };
     if !problems.is_empty() {
@@ -175,6 +176,11 @@ fn read_user(argument: &str) -> Result<(String, Vec<Permission>), String> {
     Ok((name.to_owned(), words.split(',').map(permission).collect::<Result<_, _>>()?))
 }
 
+/// Editors on Windows begin a file with a byte order mark.
+fn read_password_file(file: &str) -> Result<String, Failure> {
+    Ok(files::read_text(file)?.trim_start_matches('\u{feff}').to_owned())
+}
+
 /// Reads lines such as `app:correct horse battery staple`. Problems name the line only, because any part may be a password.
 fn read_passwords(
     file: &str,
@@ -192,6 +198,11 @@ fn read_passwords(
             Some((name, _)) if !names.contains(name) => refuse("no argument names this user"),
             Some((_, None)) => refuse("a password has up to 1024 printable ASCII characters, without a colon"),
             Some((name, Some(password))) => {
+                if is_bcrypt_hash(password.as_str()) {
+                    report::warning(&format!(
+                        "the password of {name} looks like a bcrypt hash, but rqlite takes it literally. Write the password itself"
+                    ));
+                }
                 if passwords.insert(name.to_owned(), password).is_some() {
                     refuse("this user has a password already");
                 }

@@ -225,7 +225,9 @@ fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<
         print_prose(&format!(
             "{owner} manages {release}, so rqchart changes nothing. This is the way with {owner}:\n\n"
         ))?;
-        output::print(&plan::text::for_stdout(&change.plan))?;
+        let mut steps = change.plan.clone();
+        plan::text::write_commands(&mut steps, &cluster.printed_context());
+        output::print(&plan::text::for_stdout(&steps))?;
         print_prose(&format!("\nIf {owner} has only left its marks behind, add --take-over."))?;
         return Ok(Some(Verdict::NeedsSteps));
     }

@@ -68,9 +68,9 @@ fn headline(status: &Status) -> String {
     let health = if status.is_healthy { "healthy" } else { "NOT healthy" };
     let leader = match (&status.leader, status.may_fail.zip(status.voters)) {
         (Some(leader), Some((_, 1))) => format!("{leader} leads, and is the only voter"),
-        (Some(leader), Some((may_fail, voters))) => {
-            let margin = if may_fail > 0 { margin(status) } else { String::new() };
-            format!("{leader} leads, and {may_fail} of {voters} voters may fail{margin}")
+        (Some(leader), Some((0, voters))) => format!("{leader} leads. It can't lose another of its {voters} voters"),
+        (Some(leader), Some((losses, voters))) => {
+            format!("{leader} leads. It survives the loss of {losses} of {voters} voters{}", margin(status))
         }
         (Some(leader), None) => format!("{leader} leads, but doesn't tell its state now"),
         _ if status.pods.iter().any(|pod| pod.role == Role::Leader) => "several pods lead (split brain)".to_owned(),
@@ -98,7 +98,7 @@ fn is_locked_out(status: &Status) -> bool {
     status.problems.iter().any(is_cause) && status.pods.iter().any(|pod| matches!(pod.role, Role::Down | Role::Unknown))
 }
 
-/// Says whether a whole node or zone may fail, too.
+/// Says whether it also survives the loss of a whole node or zone.
 fn margin(status: &Status) -> String {
     match (status.critical_nodes.as_deref(), status.critical_zones.as_deref()) {
         (None, _) => String::new(),

@@ -3,9 +3,19 @@
 use std::collections::BTreeSet;
 
 use rqchart::plan::text::plain;
-use rqchart_core::plan::Plan;
+use rqchart_core::plan::{KubeContext, Plan};
 
 use crate::report::{self, Width};
+
+/// Writes the commands of a plan for a person, who can use this program.
+pub(crate) fn write_commands(plan: &mut Plan, context: &KubeContext) {
+    for step in &mut plan.steps {
+        step.use_context(context);
+        if cfg!(feature = "live") {
+            step.use_rqchart_backup(context);
+        }
+    }
+}
 
 /// Returns a plan for reading. The commands of its steps can be any shell code, so none of their lines is broken.
 pub(crate) fn for_stdout(plan: &Plan) -> String {

@@ -170,9 +170,7 @@ impl Planner<'_> {
         if self.findings.show_values {
             plan.objects.iter_mut().flat_map(|object| &mut object.fields).for_each(|field| field.masked = None);
         }
-        for step in &mut plan.steps {
-            step.use_context(&self.context);
-        }
+        crate::plan::text::write_commands(&mut plan, &self.context);
         plan
     }
 }

@@ -44,7 +44,7 @@ fn files_that_are_not_the_charts_are_never_replaced() {
     ! error: used has the chart of the release rqdb in the namespace default: use another folder
     exit 2
     $ rqchart export helm rqdb -d used --set replicas=2 --strict
-    ! --set:1:10: warning[even-voters]: replicas: with 2 voters, 0 may fail, the same as with 1
+    ! --set:1:10: warning[even-voters]: replicas: 2 voters survive the loss of 0, the same as 1
     !  1 | replicas=2
     !    |          ^
     !   hint: use 1 or 3

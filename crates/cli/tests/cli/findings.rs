@@ -289,7 +289,7 @@ fn invalid_and_long_names_are_refused() {
 #[test]
 fn doubtful_values_are_warnings() {
     assert_snapshot!(report_on(0, &["replicas: 4\n", "replicas: 1\n", "membership: {grace: 5s}\n"]), @"
-    v.yaml:1:11: warning[even-voters]: replicas: with 4 voters, 1 may fail, the same as with 3
+    v.yaml:1:11: warning[even-voters]: replicas: 4 voters survive the loss of 1, the same as 3
      1 | replicas: 4
        |           ^
       hint: use 3 or 5
@@ -345,7 +345,7 @@ fn several_mistakes_are_reported_at_once_from_every_stage_and_layer() {
     !   hint: use at most 63 lower-case letters, digits and dashes
     exit 1
     $ rqchart lint rqdb --set replicas=2,storage.ephemeral=true --strict
-    ! --set:1:10: warning[even-voters]: replicas: with 2 voters, 0 may fail, the same as with 1
+    ! --set:1:10: warning[even-voters]: replicas: 2 voters survive the loss of 0, the same as 1
     !  1 | replicas=2,storage.ephemeral=true
     !    |          ^
     !   hint: use 1 or 3
@@ -383,7 +383,7 @@ fn json_findings_have_the_same_exit_code() {
             "text": "replicas: 2",
             "textStart": 1
           },
-          "message": "with 2 voters, 0 may fail, the same as with 1",
+          "message": "2 voters survive the loss of 0, the same as 1",
           "hint": "use 1 or 3",
           "rule": "voter-count"
         },

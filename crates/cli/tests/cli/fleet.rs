@@ -59,7 +59,7 @@ fn all_mistakes_are_reported_and_nothing_is_written() {
         "rqchart template --fleet fleet 2>&1 | tail -1",
     ]), @r#"
     $ rqchart template --fleet fleet --output-dir out
-    ! fleet/values.yaml:1:11: warning[even-voters]: replicas: with 4 voters, 1 may fail, the same as with 3
+    ! fleet/values.yaml:1:11: warning[even-voters]: replicas: 4 voters survive the loss of 1, the same as 3
     !  1 | replicas: 4
     !    |           ^
     !   hint: use 3 or 5

@@ -52,7 +52,7 @@ fn mistakes_stop_the_tool() {
     ! error: "latest" is not a version of Kubernetes; write one such as 1.34
     exit 2
     $ sed 's/5/4/' rqdb.yaml | rqchart post-render --strict
-    ! <stdin>:4:19: warning[even-voters]: spec.replicas: with 4 voters, 1 may fail, the same as with 3
+    ! <stdin>:4:19: warning[even-voters]: spec.replicas: 4 voters survive the loss of 1, the same as 3
     !  4 |       { replicas: 4 }
     !    |                   ^
     !   hint: use 3 or 5

@@ -19,7 +19,7 @@ fn clusters() -> Workdir {
 fn each_file_is_a_cluster_over_the_shared_values() {
     assert_snapshot!(clusters().session(&["rqchart lint -f base.yaml clusters/*.yaml"]), @r#"
     $ rqchart lint -f base.yaml clusters/*.yaml
-    ! clusters/a.yaml:1:11: warning[even-voters]: replicas: with 4 voters, 1 may fail, the same as with 3
+    ! clusters/a.yaml:1:11: warning[even-voters]: replicas: 4 voters survive the loss of 1, the same as 3
     !  1 | replicas: 4
     !    |           ^
     !   hint: use 3 or 5

@@ -235,7 +235,7 @@ fn wrong_arguments_and_invalid_inputs_are_errors() {
     !    | ^
     exit 1
     $ rqchart plan values.yaml values.yaml --set replicas=4 --strict
-    ! --set:1:10: warning[even-voters]: replicas: with 4 voters, 1 may fail, the same as with 3
+    ! --set:1:10: warning[even-voters]: replicas: 4 voters survive the loss of 1, the same as 3
     !  1 | replicas=4
     !    |          ^
     !   note: replaces values.yaml:1:11
@@ -932,7 +932,7 @@ fn a_scale_in_says_how_many_voters_may_fail_until_the_members_are_removed() {
         ("replicas: 5", "replicas=4", None),
     ] {
         let run = Workdir::with_values(old).run(&format!("rqchart plan values.yaml values.yaml --set {new}"));
-        let margin = run.stdout().split_once("Until they are removed, ").and_then(|it| it.1.split(" may fail").next());
+        let margin = run.stdout().split_once("the cluster can lose ").and_then(|it| it.1.split(". The steps").next());
         assert_eq!(margin, expected, "{run}");
     }
 }

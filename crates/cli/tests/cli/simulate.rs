@@ -261,7 +261,7 @@ fn lint_reports_single_faults_that_harm_the_cluster() {
     ");
     assert_snapshot!(Workdir::new().run("rqchart lint rqdb --set auth.existingSecret=users,replicas=2").to_string(), @"
     $ rqchart lint rqdb --set auth.existingSecret=users,replicas=2
-    ! --set:1:36: warning[even-voters]: replicas: with 2 voters, 0 may fail, the same as with 1
+    ! --set:1:36: warning[even-voters]: replicas: 2 voters survive the loss of 0, the same as 1
     !  1 | auth.existingSecret=users,replicas=2
     !    |                                    ^
     !   hint: use 1 or 3

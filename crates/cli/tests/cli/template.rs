@@ -97,25 +97,25 @@ fn strict_turns_warnings_into_errors() {
     ]), @"
     $ rqchart template rqdb -f values.yaml | grep -c '^kind:'
     7
-    ! values.yaml:1:11: warning[even-voters]: replicas: with 2 voters, 0 may fail, the same as with 1
+    ! values.yaml:1:11: warning[even-voters]: replicas: 2 voters survive the loss of 0, the same as 1
     !  1 | replicas: 2
     !    |           ^
     !   hint: use 1 or 3
     $ rqchart template rqdb -f values.yaml --strict
-    ! values.yaml:1:11: warning[even-voters]: replicas: with 2 voters, 0 may fail, the same as with 1
+    ! values.yaml:1:11: warning[even-voters]: replicas: 2 voters survive the loss of 0, the same as 1
     !  1 | replicas: 2
     !    |           ^
     !   hint: use 1 or 3
     exit 1
     $ rqchart template rqdb -f values.yaml --strict -o json
-    ! values.yaml:1:11: warning[even-voters]: replicas: with 2 voters, 0 may fail, the same as with 1
+    ! values.yaml:1:11: warning[even-voters]: replicas: 2 voters survive the loss of 0, the same as 1
     !  1 | replicas: 2
     !    |           ^
     !   hint: use 1 or 3
     exit 1
     $ rqchart template rqdb -f values.yaml --strict --output-dir out; ls
     values.yaml
-    ! values.yaml:1:11: warning[even-voters]: replicas: with 2 voters, 0 may fail, the same as with 1
+    ! values.yaml:1:11: warning[even-voters]: replicas: 2 voters survive the loss of 0, the same as 1
     !  1 | replicas: 2
     !    |           ^
     !   hint: use 1 or 3

@@ -227,7 +227,7 @@ fn every_example_is_listed_and_renders() {
     workdir.write("values.yaml", "replicas: 4\n");
     assert_snapshot!(workdir.session(&["rqchart lint --preset three-zones -f values.yaml", "rqchart lint --preset a"]), @r#"
     $ rqchart lint --preset three-zones -f values.yaml
-    ! values.yaml:1:11: warning[even-voters]: replicas: with 4 voters, 1 may fail, the same as with 3
+    ! values.yaml:1:11: warning[even-voters]: replicas: 4 voters survive the loss of 1, the same as 3
     !  1 | replicas: 4
     !    |           ^
     !   note: replaces --preset three-zones:3:11

@@ -26,6 +26,17 @@ impl Step {
         let shell = Shell { context, script: None };
         self.commands = self.actions.iter().flat_map(|action| shell.commands(action)).collect();
     }
+
+    /// Replaces the commands of a backup by `rqchart backup`, for a person who has that program. It finds the user itself.
+    #[doc(hidden)] // for the CLI
+    pub fn use_rqchart_backup(&mut self, context: &KubeContext) {
+        if let [Action::BackUp { cluster, .. }] = &self.actions[..]
+            && cluster.has_scripts
+        {
+            self.commands = vec![Shell { context, script: None }.back_up_with_rqchart(cluster)];
+            "Back up the data, and verify the backup".clone_into(&mut self.text);
+        }
+    }
 }
 
 /// Where commands run.

@@ -34,6 +34,21 @@ pub(super) fn users(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
+/// Returns whether a password looks like a bcrypt hash, as older versions of rqlite have accepted it.
+pub fn is_bcrypt_hash(password: &str) -> bool {
+    password.len() == 60 && ["$2a$", "$2b$", "$2x$", "$2y$"].iter().any(|start| password.starts_with(start))
+}
+
+pub(super) fn hashed_passwords(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let users = topology.access.auth.users.iter().enumerate();
+    for (index, _) in users.filter(|(_, user)| is_bcrypt_hash(user.password.as_str())) {
+        let message =
+            "this looks like a bcrypt hash, but rqlite takes it literally: clients would have to send the hash";
+        let hint = "write the password itself, or keep it in auth.existingSecret";
+        findings.warning(Code::InvalidValue, format!("/auth/users/{index}/password"), message).hint(hint);
+    }
+}
+
 /// The pods' users need passwords, but only if the users come from values.
 fn pod_passwords(auth: &Auth, has_users: bool, has_backup_job: bool, findings: &mut Vec<Diagnostic>) {
     for (setting, user, password, is_needed) in [

@@ -16,7 +16,7 @@ pub(super) fn voters(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     } else if cluster.voters.is_multiple_of(2) {
         let (fewer, more) = (cluster.voters - 1, cluster.voters + 1);
         let (voters, losses) = (cluster.voters, cluster.tolerated_losses);
-        let message = format!("with {voters} voters, {losses} may fail, the same as with {fewer}");
+        let message = format!("{voters} voters survive the loss of {losses}, the same as {fewer}");
         findings.warning(Code::EvenVoters, path, message).hint(format!("use {fewer} or {more}"));
     }
 }

@@ -200,6 +200,8 @@ rules! {
         "The ServiceAccount has a reserved name, or settings without an effect."
     access::users "user-settings" [Contradiction, MissingKey, UnusedValue, ReservedName]
         "The users and the passwords of the pods are incomplete, or contradict each other."
+    access::hashed_passwords "hashed-password" [InvalidValue] advice
+        "A password looks like a bcrypt hash, which rqlite takes literally."
     access::open_access "anonymous-access" [OpenAccess]
         "The database can be changed, or read from outside of the cluster, without a password."
     exposure::without_users "exposed-without-users" [OpenAccess]
@@ -377,6 +379,8 @@ pub mod elsewhere {
             "Values are still encrypted with SOPS, or are references of vals."
         SECRET_PLACEHOLDER "secret-placeholder" [InvalidValue]
             "A secret looks like a variable or a template that nothing has replaced, such as `${PASSWORD}`."
+        INVALID_IMAGE "invalid-image" [InvalidManifest]
+            "The image of a container can't be parsed, so its pods never start."
         UNUSABLE_ISSUER "unusable-issuer" [Contradiction]
             "A self-signed or ACME issuer signs the certificates of the pods."
         OLD_CHART "old-chart" [InvalidManifest]

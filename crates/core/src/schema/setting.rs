@@ -81,6 +81,12 @@ impl<'a> Setting<'a> {
         self.target.get("properties").is_some() && self.target.get("additionalProperties") == Some(&Value::Bool(false))
     }
 
+    /// Returns whether this mapping must have a key.
+    #[doc(hidden)] // for the generated table of settings
+    pub fn requires(&self, key: &str) -> bool {
+        self.target["required"].as_array().is_some_and(|keys| keys.iter().any(|known| known == key))
+    }
+
     fn get(&self, keyword: &str) -> Option<&'a Value> {
         self.field.get(keyword).or_else(|| self.target.get(keyword))
     }

@@ -9,7 +9,7 @@ use super::{CommonName, DnsName, Duration, HostPattern, Ip, Kind, Password, User
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 pub struct Auth {
-    /// A Secret with all credentials, which `rqchart users` can make: `users.json` (rqlited's user file), `probe-password` and `member-password` (without colons). The file needs the users `rqchart-probe` (permissions ready, status) and `rqchart-member` (join, join-read-only, remove, cdc-hwm-update); with backup.scheduled also `rqchart-backup` (backup) and the key `backup-password`. rqlited reads the Secret only at start: after a change, change `revision`.
+    /// A Secret with all credentials, which `rqchart users` can make: `users.json` (rqlited's user file), `probe-password` and `member-password` (without colons). The file needs the users `rqchart-probe` (permissions ready, status) and `rqchart-member` (join, join-read-only, remove, cdc-hwm-update); with backup.scheduled also `rqchart-backup` (backup) and the key `backup-password`. rqlited reads the Secret only at start. After a change, `rqchart apply` restarts the pods; with other tools, change `revision`.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "flag": "-auth", "docs": "https://rqlite.io/docs/guides/security/" }))]
     pub existing_secret: Option<DnsName>,
     /// Users with their passwords, instead of existingSecret. They are rendered as a Secret, so keep your values secret too.
@@ -81,7 +81,7 @@ pub struct Tls {
     /// TLS between clients and nodes (HTTPS). null means plain HTTP.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "docs": "https://rqlite.io/docs/guides/security/" }))]
     pub client: Option<ClientTls>,
-    /// TLS between nodes (Raft). null means none. Nodes with and without TLS can't talk to each other: scale to 0 before you turn it on or off, and back afterwards.
+    /// TLS between nodes (Raft). null means none. Nodes with and without TLS can't talk to each other, so `rqchart apply` stops all pods to turn it on or off. For other tools, `rqchart plan` prints the steps.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "data", "docs": "https://rqlite.io/docs/guides/security/" }))]
     pub node: Option<NodeTls>,
 }

@@ -12,7 +12,7 @@ pub struct Cdc {
     /// The URL that changes are sent to. null sends none, unless endpointSecret is set. Don't put credentials into it: it is rendered into a ConfigMap.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "cdc", "effect": "roll", "flag": "-cdc-config", "since": "8.43.4", "docs": "https://rqlite.io/docs/guides/cdc/" }))]
     pub endpoint: Option<Url>,
-    /// A Secret with the URL, if it contains a user, password or token. rqlited reads it only at start: after a change, change `revision`.
+    /// A Secret with the URL, if it contains a user, password or token. rqlited reads it only at start. After a change, `rqchart apply` restarts the pods; with other tools, change `revision`.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "cdc", "effect": "roll" }))]
     pub endpoint_secret: Option<EndpointSecret>,
     /// A name for this cluster in the sent changes, for receivers of several clusters.

@@ -29,7 +29,7 @@ pub struct Membership {
     /// After a scale-in, removes the members of deleted pods within about ten seconds. This renders a small Deployment that knows `replicas`, so always scale through these values: a member beyond `replicas` that doesn't answer is removed.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "cluster", "effect": "none" }))]
     pub prune: bool,
-    /// Disaster recovery: rebuilds the cluster from the data of one pod, after a majority of the voters' disks is lost for good. Rows that only the lost disks had are gone. Apply this, then delete that pod: the recovery starts when it restarts, and the other pods join it. Remove the setting when all pods are Ready.
+    /// Disaster recovery: rebuilds the cluster from the data of one pod, after a majority of the voters' disks is lost for good. Rows that only the lost disks had are gone. `rqchart recover` does all this for you. By hand, apply this, then delete that pod: the recovery starts when it restarts, and the other pods join it. Remove the setting when all pods are Ready.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "cluster", "effect": "none", "docs": "https://rqlite.io/docs/clustering/general-guidelines/#recovering-a-cluster-that-has-permanently-lost-quorum", "also": ["useStaticPeers", "peers.json"] }))]
     pub recovery: Option<Recovery>,
 }

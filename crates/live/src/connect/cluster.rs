@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rqchart::{Chart, Target};
+use rqchart_core::plan::KubeContext;
 use rqchart_core::release::KubeVersion;
 use rqchart_core::settings::{ApiVersion, DnsLabel};
 
@@ -67,6 +68,12 @@ impl Cluster {
     /// Returns the name of the kubeconfig's context, if it uses one.
     pub fn context(&self) -> Option<&str> {
         self.api.connection.context()
+    }
+
+    /// Returns the flags with which printed commands reach the same cluster.
+    #[doc(hidden)] // for the CLI
+    pub fn printed_context(&self) -> KubeContext {
+        KubeContext::new(self.options.context.as_deref(), self.options.kubeconfig.as_deref())
     }
 
     /// Returns the URL of the API server, unless the caller has brought the client.

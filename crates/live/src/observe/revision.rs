@@ -61,6 +61,9 @@ pub struct Revision {
     pub stranded_pods: Vec<String>,
     /// The values that the user has given, with any passwords among them.
     pub values: Value,
+    /// The examples that `--preset` has put into the values. `None` if the program hasn't said.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) presets: Option<Vec<String>>,
     /// Commits up to dab6869 have no `hooks`, and have applied hooks with these.
     pub(crate) objects: Vec<Value>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -157,6 +160,12 @@ impl Revision {
     /// Returns its [`values`](Self::values) without those that only the `values.yaml` of its chart has set.
     pub fn given_values(&self) -> Value {
         self.chart.as_ref().map_or_else(|| self.values.clone(), |chart| chart.without_defaults(&self.values, |_| true))
+    }
+
+    /// Returns the names of the presets among its values, if it has recorded them.
+    #[doc(hidden)] // for the CLI
+    pub fn presets(&self) -> Option<&[String]> {
+        self.presets.as_deref()
     }
 
     /// Returns why the application may not serve after a rollback, each with a command.
@@ -383,6 +392,7 @@ pub(crate) fn examples(statuses: &[RevisionStatus]) -> Vec<Revision> {
         failure: None,
         stranded_pods: Vec::new(),
         values: Value::Null,
+        presets: None,
         objects: Vec::new(),
         hooks: Vec::new(),
         application: ApplicationRecord::default(),

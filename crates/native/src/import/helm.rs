@@ -28,6 +28,15 @@ use crate::values::Merged;
 use draft::{Content, Draft};
 pub use text::{Imported, PodPasswords};
 
+/// Returns whether the official chart has a key such as `persistence` or `rqlite.replicaCount`.
+#[doc(hidden)] // for the CLI
+pub fn has_key(path: &str) -> bool {
+    let path = path.strip_prefix("rqlite.").unwrap_or(path);
+    keys::KEYS
+        .iter()
+        .any(|key| key.path.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('.')))
+}
+
 /// Converts merged values of the official chart.
 ///
 /// # Errors

@@ -9,6 +9,7 @@ mod clients;
 pub(crate) mod finished;
 mod flags;
 pub(crate) mod hooks;
+mod images;
 mod issuers;
 pub(super) mod object;
 mod old_chart;
@@ -63,7 +64,8 @@ pub(super) fn findings_with(
             checker.check_patched_fields(manifest);
         }
         checker.check_own_clients(manifests, topology);
-        checker.findings.extend(hooks::annotation_findings(manifests).into_iter().map(ObjectFinding::complete));
+        let complete = hooks::annotation_findings(manifests).into_iter().chain(images::check(manifests));
+        checker.findings.extend(complete.map(ObjectFinding::complete));
     }
     let findings = checker.findings.into_iter().map(ObjectFinding::with_subject);
     findings.chain(issuers::check(manifests)).chain(old_chart::check(manifests, topology)).collect()

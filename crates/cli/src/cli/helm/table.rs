@@ -1,4 +1,4 @@
-//! What becomes of each flag of Helm 3 and 4 that the command doesn't have. A test compares this with the real programs.
+//! What becomes of the commands and flags of Helm 3 and 4 that rqchart doesn't have. A test compares this with the real programs.
 
 use Treatment::{Always, Note, Refuse};
 
@@ -205,9 +205,53 @@ const OF_COMMANDS: &[(&str, &str, Treatment)] = &[
             "test runs no test hooks, but all its cases on a throwaway release. To check a running one, use rqchart status",
         ),
     ),
+    (
+        "logs",
+        "--follow -f",
+        Refuse(
+            "logs prints once, sorted by time. To follow all pods, run kubectl logs -f --prefix --all-containers \
+             --max-log-requests 20 -l rqchart/pods-of=RELEASE",
+        ),
+    ),
     ("show", "--jsonpath=", Refuse("rqchart explain SETTING shows one setting with its default")),
     ("completion", "--no-descriptions", Refuse("the scripts always have descriptions. Leave it out")),
 ];
+
+/// Commands of Helm and kubectl: the command that they are below, their names, and what to do instead.
+const COMMANDS: &[(&str, &str, &str)] = &[
+    ("", "registry", "rqchart uses the logins of Helm and Docker. Run helm registry login"),
+    (
+        "",
+        "diff",
+        "rqchart has no diff. To see what would change, run rqchart plan --from-cluster -r RELEASE -f values.yaml, or add --dry-run to \
+         rqchart apply. To compare two files, run rqchart plan OLD NEW",
+    ),
+    (
+        "",
+        "scale",
+        "rqchart has no scale. Change replicas in your values file, and run rqchart apply RELEASE -f values.yaml. Without a file, run \
+         rqchart apply RELEASE --reuse-values --set replicas=5. Both keep the quorum",
+    ),
+    (
+        "",
+        "restart rollout",
+        "to restart the pods one at a time, give the setting revision a new text: rqchart apply RELEASE --reuse-values --set \
+         revision=restart-1",
+    ),
+    (
+        "get",
+        "notes",
+        "a revision stores no notes. rqchart status shows the state of a release. rqchart apply RELEASE --reuse-values prints its \
+         address and its chart's notes again, and asks before it changes anything",
+    ),
+    ("get", "all metadata", "run rqchart history, get values, get manifest or get hooks"),
+];
+
+/// Returns what to do instead of a command. `parent` is empty at the top level.
+pub(super) fn find_command(parent: &str, name: &str) -> Option<&'static str> {
+    let mut rows = COMMANDS.iter().filter(|(known, ..)| *known == parent);
+    rows.find(|(_, names, _)| names.split(' ').any(|known| known == name)).map(|(.., advice)| *advice)
+}
 
 /// Returns whether a flag needs a value, if it is in a list of flags.
 fn needs_value(flags: &str, name: &str) -> Option<bool> {

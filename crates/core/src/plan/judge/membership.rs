@@ -146,7 +146,7 @@ fn margin_before_removal(old: &Set, pods: u32) -> String {
         return String::new();
     }
     let who = if margin == 0 { "no voter".to_owned() } else { format!("only {margin} of the {remaining} voters") };
-    format!(". Until they are removed, {who} may fail. The steps remove them at once")
+    format!(". Until they are removed, the cluster can lose {who}. The steps remove them at once")
 }
 
 /// The pods with these ordinals, the highest first.

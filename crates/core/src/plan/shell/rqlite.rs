@@ -109,6 +109,11 @@ impl Shell<'_> {
         ]
     }
 
+    pub(super) fn back_up_with_rqchart(self, Endpoint { set, .. }: &Endpoint) -> String {
+        let (name, file) = (quoted(&set.name), self.file(set, ""));
+        format!("rqchart backup {name} {}-o {file}{}", namespace_flag(set), self.context.flags())
+    }
+
     pub(super) fn backup_fits(self, backup: &ObjectRef, bytes: u64) -> String {
         format!(r#"test "$(wc -c <{})" -le {bytes}"#, self.file(backup, ""))
     }

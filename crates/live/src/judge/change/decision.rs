@@ -197,6 +197,7 @@ impl Change {
                     .is_some_and(|next| next.has_same_hooks(&last.application.applied))
                 && self.plan.steps.is_empty()
                 && self.desired.is_stored_in(last)
+                && self.desired.presets.as_ref().zip(last.presets.as_ref()).is_none_or(|(new, old)| new == old)
                 && match (&self.desired.chart, &last.chart) {
                     (Some(new), Some(old)) => new.is_recorded_by(old),
                     (new, old) => new == old,
@@ -241,6 +242,7 @@ impl Change {
             failure: None,
             stranded_pods: Vec::new(),
             values: self.desired.values.clone(),
+            presets: self.desired.presets.clone(),
             objects: self.desired.objects.iter().map(|manifest| manifest.object.clone()).collect(),
             hooks: self.desired.hooks.iter().map(|manifest| manifest.object.clone()).collect(),
             application: self.application.record.clone(),

@@ -18,6 +18,7 @@ use crate::observe::revision::{Revision, StoredChart};
 pub struct Desired {
     pub(crate) release: String,
     pub(crate) values: Value,
+    pub(crate) presets: Option<Vec<String>>,
     pub(crate) objects: Vec<Manifest>,
     pub(crate) hooks: Vec<Manifest>,
     pub(crate) intent: Intent,
@@ -128,6 +129,7 @@ impl Desired {
         Self {
             release: release.to_owned(),
             values,
+            presets: None,
             hooks: take_hooks(&mut objects),
             intent: Intent::Apply { forces_hooks: false },
             objects,
@@ -146,7 +148,8 @@ impl Desired {
         let has_hooks = !revision.hooks.is_empty();
         let rollback = Rollback { to: revision.number, part: Part::Release, has_hooks, keeps_sizes: false };
         let kept_sizes = revision.application.kept_sizes.clone();
-        Self { intent: Intent::Rollback(rollback), chart: revision.chart.clone(), kept_sizes, ..desired }
+        let (chart, presets) = (revision.chart.clone(), revision.presets.clone());
+        Self { intent: Intent::Rollback(rollback), chart, presets, kept_sizes, ..desired }
     }
 
     /// Whether a revision has these values and manifests.
@@ -198,6 +201,13 @@ impl Desired {
     pub fn with_chart_source(mut self, source: &str) -> Self {
         self.chart.iter_mut().for_each(|chart| chart.source = Some(source.to_owned()));
         self
+    }
+
+    /// Records which presets are among its values. A later warning names them.
+    #[must_use]
+    #[doc(hidden)] // for the CLI
+    pub fn with_presets(self, presets: Option<Vec<String>>) -> Self {
+        Self { presets, ..self }
     }
 
     /// Returns the name of the release.

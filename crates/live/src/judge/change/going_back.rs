@@ -27,6 +27,7 @@ impl Desired {
     pub(crate) fn with_database_of(mut self, revision: &Revision) -> Self {
         self.objects = with_application_of(&revision.objects_and_hooks().0, &self.objects);
         (self.values, self.chart) = values_with_application_of(revision.values.clone(), &self.values, self.chart);
+        self.presets.clone_from(&revision.presets);
         self.intent.edit_rollback(|rollback| rollback.part = Part::Application);
         self
     }
@@ -121,7 +122,7 @@ pub(crate) fn revision_after_revert(
         ..ApplicationRecord::default()
     };
     let stored = |manifests: Vec<Manifest>| manifests.into_iter().map(|it| it.object).collect();
-    let Desired { values, objects, hooks, chart, .. } = desired;
+    let Desired { values, presets, objects, hooks, chart, .. } = desired;
     Some(Revision {
         number,
         status: RevisionStatus::Succeeded,
@@ -129,6 +130,7 @@ pub(crate) fn revision_after_revert(
         is_install: false,
         failure: None,
         values,
+        presets,
         objects: stored(objects),
         hooks: stored(hooks),
         application,

@@ -59,7 +59,7 @@ pub(crate) fn propose_move(seen: &Observation, plan: Move, diagnosis: Option<&Di
     let risk = if placement::voters(seen).1 == 0 {
         "Writes stop until it runs again."
     } else {
-        "Until it has caught up, one voter less may fail."
+        "Until it has caught up, the cluster can lose one voter fewer."
     };
     let risks = Vec::from_iter(seen.pod(name).filter(|pod| pod.may_vote).map(|_| risk.to_owned()));
     let Some(diagnosis) = diagnosis else {

@@ -7,7 +7,7 @@ use rqchart_core::topology::Topology;
 use super::checker::{Checker, ObjectFinding};
 use super::finished::{Finished, by_namespace};
 use super::outside::{Outside, TargetCluster};
-use super::{Operation, hooks, issuers};
+use super::{Operation, hooks, images, issuers};
 use crate::Manifest;
 
 /// Returns the findings that the application adds to all `manifests` of a release. The path of each of its objects is a number.
@@ -19,6 +19,9 @@ pub(crate) fn application_findings(manifests: &[Manifest], topology: &Topology, 
         findings.extend(found.into_iter().map(ObjectFinding::with_subject));
     }
     findings.extend(hooks::annotation_findings(manifests));
+    if operation == Operation::Lint {
+        findings.extend(images::check(manifests));
+    }
     findings.retain(|finding| finding.path.parse::<usize>().is_ok());
     if operation == Operation::Lint {
         let mut checker = Checker::new(manifests, Outside::Cluster(TargetCluster::new(manifests)));

@@ -9,7 +9,7 @@ use rqchart_core::topology::OPTIONAL_APIS;
 
 use super::checker::{Checker, ObjectFinding};
 use super::outside::{Outside, TargetCluster};
-use super::{hooks, issuers};
+use super::{hooks, images, issuers};
 use crate::compat::diagnostics;
 use crate::findings::{mark_in_manifest, show_names, sort_by_location};
 use crate::objects::rqlite_cluster::is_cluster;
@@ -79,6 +79,7 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
     let places = Places::new(files, &mut manifests, &lines);
     result.uploads = Upload::from_manifests(&manifests);
     result.detailed = issuers::check(&manifests);
+    result.detailed.extend(images::check(&manifests));
     for manifests in by_namespace(manifests) {
         let findings = result.check(&manifests, api_versions);
         result.detailed.extend(findings.into_iter().map(ObjectFinding::with_subject));
