@@ -64,7 +64,7 @@ pub fn rescue_a_single_node(release: &Release) -> Outcome {
     release.ok("rqchart backup -o snapshot.sqlite")?;
     release.ok("kubectl exec rqdb-0 -c rqlite -- sh -c 'rm -r /rqlite/file/data/wsnapshots/*; kill -ABRT 1' || :")?;
     release.wait_for("rqchart status", 1, &["[data-damaged]"])?;
-    release.answer_yes(&documented("repairs.md", "### Save an intact copy, and load it", "sh")[0])?;
+    release.answer_yes(&documented("repairs.md", "### Save an intact database, and load it", "sh")[0])?;
     release.wait_until_healthy()?;
     release.expect_rows(&[1012])
 }

@@ -17,7 +17,8 @@ const PARENTS: &str = "CREATE TABLE parent (id INTEGER PRIMARY KEY); INSERT INTO
 
 /// Runs the first commands below a heading, in this test's namespace. Somebody answers each question with yes.
 fn follow(release: &Release, heading: &str) -> Outcome<String> {
-    let commands = documented("migrating.md", heading, "sh")[0].replace("-n db", "-n $NAMESPACE");
+    let commands =
+        documented("migrating.md", heading, "sh")[0].replace("-n db", "-n $NAMESPACE").replace("old-rqlite", "old");
     release.answer_yes(&format!("export RQLITE_LOGIN={LOGIN}\n{commands}"))
 }
 

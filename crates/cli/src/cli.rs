@@ -19,7 +19,7 @@ use crate::verdict::Verdict;
 #[derive(Debug, Parser)]
 #[command(name = "rqchart", version, propagate_version = true, disable_help_subcommand = true)]
 #[command(
-    after_help = "As in Helm, install, upgrade, uninstall and version work too.\n\nExit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run.\nFor apply: 1 refused by a check, 2 also a failed step, 3 another tool manages the release.\nFor plan and review: 3 needs steps, 4 dangerous."
+    after_help = "As in Helm, install, upgrade, uninstall, version and help work too.\n\nExit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run.\nFor apply: 1 refused by a check, 2 also a failed step, 3 another tool manages the release.\nFor plan and review: 3 needs steps, 4 dangerous."
 )]
 pub(crate) struct Cli {
     #[command(subcommand)]

@@ -27,10 +27,9 @@ fn add_rows(table: &mut String, reference: &Reference, group: Setting<'_>, keys:
                 (setting.description().replace('|', "\\|"), Value::as_str(&effect).unwrap_or_default());
             table.push_str(&format!("| `{path}` | {default} | {meaning} | {effect} |\n"));
         }
-        if setting.is_closed() {
-            add_rows(table, reference, setting, &keys);
-        } else if let Some(entry) = setting.child("0").filter(|entry| setting.accepts("array") && entry.is_closed()) {
-            add_rows(table, reference, entry, &[keys.as_slice(), &["[]"]].concat());
+        match setting.child("0").filter(|_| setting.accepts("array")) {
+            Some(entry) => add_rows(table, reference, entry, &[keys.as_slice(), &["[]"]].concat()),
+            None => add_rows(table, reference, setting, &keys),
         }
     }
 }

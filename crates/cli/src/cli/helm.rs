@@ -44,9 +44,12 @@ pub(super) fn translate(
         rest.pop_front();
         rest.push_back("--help".into());
     }
-    let path = take_subcommands(program, &mut rest);
+    let (path, next_word) = take_subcommands(program, &mut rest);
     done.extend(path.iter().map(|command| command.get_name().into()));
     let (command, name) = (path.last().copied().unwrap_or(program), path.first().map_or("", |it| it.get_name()));
+    if let Some(advice) = table::find_command(name, &next_word).filter(|_| command.has_subcommands()) {
+        return Err(Failure::new(advice));
+    }
     let (has_others, notes, refusals) = (rest.len() > 1, Vec::new(), Vec::new());
     let mut translation =
         Translation { command, name, rest, done, has_others, positionals: 0, chart_version: None, notes, refusals };
@@ -65,8 +68,9 @@ pub(super) fn translate(
     Ok(translation.done)
 }
 
-/// Removes the names of the subcommands. So the flags that Helm takes before them come after them.
-fn take_subcommands<'a>(program: &'a Command, arguments: &mut VecDeque<OsString>) -> Vec<&'a Command> {
+/// Removes the names of the subcommands. So the flags that Helm takes before them come after them. Also returns the word at
+/// which they end.
+fn take_subcommands<'a>(program: &'a Command, arguments: &mut VecDeque<OsString>) -> (Vec<&'a Command>, String) {
     let (mut path, mut index) = (Vec::<&Command>::new(), 0);
     while let Some(argument) = arguments.get(index).and_then(|it| it.to_str()) {
         let (name, value) = split(argument);
@@ -76,10 +80,10 @@ fn take_subcommands<'a>(program: &'a Command, arguments: &mut VecDeque<OsString>
         } else if let Some((needs_value, _)) = table::find_global(name) {
             index += 1 + usize::from(needs_value && value.is_none());
         } else {
-            break;
+            return (path, argument.to_owned());
         }
     }
-    path
+    (path, String::new())
 }
 
 /// Splits `--name=value` and `-nvalue`.
@@ -225,10 +229,6 @@ impl Translation<'_> {
             ("", 0) if ["repo", "dependency", "dep", "pull", "search"].contains(&&*text) => self.refusals.push(format!(
                 "rqchart needs no `{text}`: it has a chart built in, and pulls one with an oci:// address itself. Leave this command out"
             )),
-            (_, 0) if self.command.has_subcommands() => match table::find_command(self.name, &text) {
-                Some(advice) => self.refusals.push(advice.to_owned()),
-                None => self.done.push(argument),
-            },
             _ => self.done.push(argument),
         }
     }

@@ -43,7 +43,7 @@ pub(crate) struct ApplyArgs {
     create_namespace: bool,
     /// Start a new release with a backup from the store of backup.scheduled: its name, RELEASE.NAMESPACE for the newest backup of
     /// that release, or latest
-    #[arg(long, value_name = "COPY", conflicts_with_all = ["reuse_values", "dry_run", "create_namespace"])]
+    #[arg(long, value_name = "BACKUP", conflicts_with_all = ["reuse_values", "dry_run", "create_namespace"])]
     from_copy: Option<String>,
     #[command(flatten)]
     chart: ChartArgs,

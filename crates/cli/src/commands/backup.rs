@@ -21,7 +21,7 @@ pub(crate) struct BackupArgs {
     without_leader: bool,
     /// Save this scheduled backup instead, decrypted and checked: a name from --list, RELEASE.NAMESPACE for the newest backup of
     /// another release, or latest. The database needn't run
-    #[arg(long, value_name = "COPY", requires = "output", conflicts_with_all = ["without_leader", "job", "list", "let_go"])]
+    #[arg(long, value_name = "BACKUP", requires = "output", conflicts_with_all = ["without_leader", "job", "list", "let_go"])]
     from_copy: Option<String>,
     /// Run the job of backup.scheduled now, and follow its log. It leaves old backups to the next scheduled job
     #[arg(long, group = "task")]

@@ -21,7 +21,7 @@ pub(crate) struct RestoreArgs {
     from: Option<PathBuf>,
     /// Scheduled backup to restore: a name from rqchart backup --list, RELEASE.NAMESPACE for the newest backup of another
     /// release, or latest
-    #[arg(long, value_name = "COPY", group = "source")]
+    #[arg(long, value_name = "BACKUP", group = "source")]
     from_copy: Option<String>,
     /// Save the current data to this new file first [default: a file with a timestamp, in the current folder]
     #[arg(long, value_name = "FILE")]

@@ -59,12 +59,12 @@ fn an_unknown_key_of_the_official_chart_gets_a_hint() {
     v.yaml:1:1: error[unknown-key]: replicaCount: there is no setting "replicaCount" here
      1 | replicaCount: 3
        | ^^^^^^^^^^^^
-      hint: use replicas instead
+      hint: use replicas instead. To convert values of rqlite's official Helm chart, run rqchart import helm v.yaml
 
     v.yaml:1:1: error[unknown-key]: config: there is no setting "config" here
      1 | config: {users: []}
        | ^^^^^^
-      hint: use auth.users, tls, backup.automatic, restore instead
+      hint: use auth.users, tls, backup.automatic, restore instead. To convert values of rqlite's official Helm chart, run rqchart import helm v.yaml
 
     v.yaml:1:19: error[wrong-type]: ingress.hosts[0]: expected a mapping, got the text "a"
      1 | ingress: {hosts: [a]}

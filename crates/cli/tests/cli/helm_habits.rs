@@ -138,3 +138,39 @@ fn secrets_that_a_pipeline_has_not_replaced_are_named() {
         "extraEnv: [{name: API_TOKEN, value: $(OTHER)}]\npodAnnotations: {a: 'ENC[AES256_GCM,data:a]', b: '${B}'}";
     assert_eq!(findings("a$B{c}$", later), [""; 0]);
 }
+
+#[test]
+fn help_is_a_command_too() {
+    let workdir = Workdir::new();
+    for command in ["", "apply", "get values"] {
+        let [word, flag] = [format!("help {command}"), format!("{command} --help")];
+        assert_eq!(
+            workdir.run(&format!("rqchart {word}")).success(),
+            workdir.run(&format!("rqchart {flag}")).success()
+        );
+    }
+}
+
+#[test]
+fn commands_of_other_tools_get_the_way_in_rqchart() {
+    for (line, expected) in [
+        ("diff upgrade rqdb -f values.yaml", "rqchart plan --from-cluster"),
+        ("-n db scale rqdb --replicas 5", "--set replicas=5"),
+        ("restart rqdb", "--set revision="),
+        ("logs rqdb -f", "kubectl logs -f"),
+        ("get notes rqdb", "rqchart status"),
+    ] {
+        let run = Workdir::new().run(&format!("rqchart {line}"));
+        assert!(run.failure(2).contains(expected), "{run}");
+    }
+}
+
+#[test]
+fn values_of_the_official_chart_lead_to_the_import() {
+    for (values, count) in
+        [("replicaCount: 3\npersistence: {size: 1Gi}", 1), ("rqlite: {replicaCount: 3}", 1), ("replica: 3", 0)]
+    {
+        let run = Workdir::with_values(values).run("rqchart template -f values.yaml");
+        assert_eq!(run.failure(1).matches("rqchart import helm values.yaml").count(), count, "{run}");
+    }
+}

@@ -232,3 +232,15 @@ fn finished_manifests_are_checked_without_their_values() {
     ! note: other.yaml has no scripts of an rqlite release, so names inside of texts weren't compared with those of the objects
     ");
 }
+
+#[test]
+fn an_image_that_cannot_be_parsed_fails_only_lint() {
+    let pod = "{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: web, image: 'shop:'}]}}";
+    let workdir = Workdir::with_values(format!("extraObjects: [{pod}]"));
+    workdir.write("pod.yaml", pod);
+    for arguments in ["values.yaml", "pod.yaml", "-f pod.yaml"] {
+        let run = workdir.run(&format!("rqchart lint --strict {arguments}"));
+        assert!(run.failure(1).contains("its tag is empty"), "{run}");
+    }
+    assert_eq!(workdir.run("rqchart template --strict -f values.yaml").code, 0);
+}

@@ -152,6 +152,7 @@ fn old_and_new_can_be_values_manifests_a_package_or_a_folder() {
     $ rqchart plan values.yaml --preset three-zones
     Verdict: needs steps
            rqchart template rqlite -n default --preset three-zones | kubectl create --dry-run=client -f - && rqchart template rqlite -n default --preset three-zones | kubectl create --dry-run=server -f - 2>&1 | awk '/^Error|^error|is invalid/ && !/already/ { print; bad = 1 } END { exit bad }'
+           rqchart backup rqlite -n default -o rqlite.sqlite
            rqchart template rqlite -n default --preset three-zones | kubectl apply -f -
     exit 3
     $ rqchart plan packages/rqlite-0.1.0.tgz packages/rqlite-0.1.0.tgz --set 'podAnnotations.a=it is'

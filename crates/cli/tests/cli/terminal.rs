@@ -49,3 +49,16 @@ fn data_is_never_wrapped() {
         assert!(on_terminal(&workdir, 40, &line) == workdir.run(&line).stdout(), "{line}");
     }
 }
+
+#[test]
+fn a_clean_lint_says_so_only_to_a_person() {
+    let workdir = Workdir::with_values("replicas: 5");
+    if !workdir.works("script -qec true /dev/null") {
+        return;
+    }
+    for (line, is_clean) in [("lint", true), ("lint values.yaml", true), ("lint --set replicas=4", false)] {
+        let line = format!("rqchart {line} 2>&1");
+        assert_eq!(on_terminal(&workdir, 80, &line).contains("No problems found."), is_clean, "{line}");
+        assert!(!workdir.run(&line).stdout().contains("No problems"), "{line}");
+    }
+}

@@ -158,3 +158,15 @@ fn fewer_passwords_for_helpers_are_safe_unless_one_is_needed() {
         assert!(run.stdout().contains("volumes[auth]") && (run.code == 0) == is_safe, "{run}");
     }
 }
+
+#[test]
+fn a_file_of_passwords_may_have_a_byte_order_mark_and_a_hash_gets_a_warning() {
+    let (workdir, hash) = (Workdir::new(), format!("$2b$10${}", "x".repeat(53)));
+    workdir.write("passwords", format!("\u{feff}ada:correct horse\r\nbob:{hash}\r\n"));
+    let run = workdir.run("rqchart users ada=all bob=query --passwords passwords -o - 2>&1 >secret.yaml");
+    assert!(
+        run.success().contains("the password of bob looks like a bcrypt hash") && !run.stdout().contains(&hash),
+        "{run}"
+    );
+    assert!(workdir.read("secret.yaml").contains("correct horse"));
+}

@@ -328,7 +328,7 @@ fn help_and_version_go_to_standard_output() {
       -h, --help     Print help
       -V, --version  Print version
 
-    As in Helm, install, upgrade, uninstall and version work too.
+    As in Helm, install, upgrade, uninstall, version and help work too.
 
     Exit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run.
     For apply: 1 refused by a check, 2 also a failed step, 3 another tool manages the release.

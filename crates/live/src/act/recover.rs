@@ -77,7 +77,8 @@ impl Release {
             let current = self.observe_in_detail().await?;
             spare::check_rebuild(&current.seen, pod).map(|()| current)
         });
-        let advice = format!("If a copy is damaged, this names the way out: {}", self.commands().status_rows());
+        let advice =
+            format!("If a pod's database is damaged, this names the way out: {}", self.commands().status_rows());
         let current = current.await.map_err(|it| if it.kind() == ErrorKind::Refused { it.and(&advice) } else { it })?;
         let mut examination = self.examine_databases(current).await?;
         if recovery::is_rebuilt(&examination.diagnosis(), pod) {

@@ -2,7 +2,8 @@
 
 use std::ops::Range;
 
-use similar::{Algorithm, DiffOp, DiffTag};
+use similar::algorithms::{Capture, Compact, Replace, myers};
+use similar::{DiffOp, DiffTag};
 
 /// Lines of the old text that lines of the new one replace. At most one of the two ranges is empty.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,10 +22,13 @@ pub fn changes(old: &[&str], new: &[&str]) -> Vec<Change> {
 
 /// Returns the equal and the changed parts of two texts, in their order.
 ///
-/// `Myers` limits its search as Git does, so large texts with many changes may get more changed lines than necessary. A deadline
+/// Myers' algorithm limits its search as Git does, so large texts with many changes may get more changed lines than necessary. A deadline
 /// would make the result depend on the machine.
 pub(super) fn operations(old: &[&str], new: &[&str]) -> Vec<DiffOp> {
-    similar::capture_diff_slices(Algorithm::Myers, old, new)
+    // `capture_diff_slices` does the same, but links all other algorithms into the page's engine.
+    let mut hook = Compact::new(Replace::new(Capture::new()), old, new);
+    let Ok(()) = myers::diff(&mut hook, old, 0..old.len(), new, 0..new.len());
+    hook.into_inner().into_inner().into_ops()
 }
 
 #[cfg(test)]

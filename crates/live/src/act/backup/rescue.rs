@@ -27,7 +27,7 @@ impl Release {
         let save = self.commands().rqchart("backup", "--without-leader -o FILE");
         // The commands of the other steps begin with that one, or have nothing to save.
         let can_save = matches!(diagnosis.step, Step::Rebuild(_) | Step::Lead);
-        diagnosis.explain(if can_save { damage.and(&format!("This saves an intact copy: {save}")) } else { damage })
+        diagnosis.explain(if can_save { damage.and(&format!("This saves an intact database: {save}")) } else { damage })
     }
 
     /// Saves the copy that the diagnosis ranks first.
@@ -37,7 +37,7 @@ impl Release {
         let Some(mut copy) = self.save_first_intact(&examination, &diagnosis.origins(), file).await? else {
             let flags = if diagnosis.needs_new_disks() { "--from FILE --start-over" } else { "--from FILE" };
             let restore = self.commands().rqchart("restore", flags);
-            let error = Error::damaged("no pod has an intact copy, so nothing was saved".to_owned());
+            let error = Error::damaged("no pod has an intact database, so nothing was saved".to_owned());
             let error = diagnosis.evidence().iter().fold(error, |error, sentence| error.and(sentence));
             return Err(error.and(&format!("This saves the damaged data, and loads a backup: {restore}")));
         };

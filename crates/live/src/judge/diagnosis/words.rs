@@ -78,7 +78,7 @@ impl Diagnosis<'_> {
                     None => "restore that file".to_owned(),
                 };
                 format!(
-                    "A damaged copy has more rows than the intact one, so you must decide.{saves} \
+                    "A damaged database has more rows than the intact one, so you must decide.{saves} \
                      If its rows are right, {way}. Otherwise restore a backup. Both save the damaged data first"
                 )
             }
