@@ -48,6 +48,9 @@ function pullCommand(address: string): string {
   return repository === undefined ? "" : ` \`helm pull ${repository} --version ${version}\` downloads it.`;
 }
 
+/** Names the chart with an ID such as `shop@1.0.0`. */
+const chartTitle = (id: string | undefined): string => (id === undefined ? "the built-in chart" : id.endsWith("@") ? `another version of ${id.slice(0, -1)}` : id.replace("@", " "));
+
 const REPOSITORY = "https://github.com/rqchart/rqchart";
 const INSTALL_DOCS = `${REPOSITORY}/blob/main/docs/install.md`;
 
@@ -330,6 +333,7 @@ export const TEXT = {
     correct: (text: string): string => `Change to ${text}`,
     move: (path: string): string => `Move to ${path}`,
     samples: (count: number): string => `${plural(count, "sample value", "sample values")} to replace`,
+    unknownKeys: (count: number): string => `${plural(count, "key", "keys")} that the chart doesn’t have`,
     withoutEffect: (count: number): string => `${plural(count, "value changes", "values change")} no manifest`,
     open: (count: number): string => `${plural(count, "answer", "answers")} to complete`,
     change: { dangerous: "1 dangerous change", "needs-steps": "1 change that needs steps" },
@@ -350,12 +354,21 @@ export const TEXT = {
     wrong: (field: string, line: number | null): string => `Correct: ${field || (line === null ? "the release" : `values.yaml, line ${line}`)}`,
     sample: (field: string): string => `Replace the sample: ${field}`,
     omitted: (field: string): string => `Enter what the link leaves out: ${field}`,
+    thrown: (sentence: string): string => `The chart says: ${sentence}`,
+    misplaced: "Say what the imported values are for",
     otherChart: "Add the package that the values name",
     password: "Require a password: the database is exposed",
     amount: "Enter the size of your database",
     store: "Choose the store that has your backup",
     tooSmall: (size: string, setting: string, limit: string): string => `${size} needs more room: ${setting} allows at most ${limit}`,
     more: (count: number): string => `and ${count} more`,
+  },
+  doubts: {
+    noHost: ({ name }: Entrance): string => `The Ingress ${name} has a rule without a host, so it gets the requests for every host name. Is that right?`,
+    sampleHost: (host: string): string => `${host} is the chart’s sample. Is it your host name?`,
+    nodePort: (port: number, { first, last }: { first: number; last: number }): string =>
+      `Kubernetes usually refuses the node port ${port}, and allows only ${first} to ${last}. Does your cluster allow it?`,
+    keep: "Yes, keep it",
   },
   capacity: {
     title: (size: string): string => `The database may grow to ${size}`,
@@ -384,6 +397,8 @@ export const TEXT = {
     title: "Which release is it?",
     about: "Values don’t name their release, and a wrong name would install a second cluster. This command shows the name in the column INSTANCE:",
     list: "List the releases",
+    chart: "Chart that it runs with",
+    chooseChart: "select",
     exact: "It runs with exactly the values that I imported",
     done: "Continue",
   },
@@ -413,6 +428,7 @@ export const TEXT = {
     effects: (effects: string): string => ` (it ${effects})`,
   },
   chart: {
+    title: chartTitle,
     tagline: "with rqlite, on Kubernetes",
     about: ({ name }: OwnChart): string => `Set up ${name} and its database, rqlite.`,
     aboutImport: "To configure a chart of your own, choose its package: the .tgz file of rqchart package.",
@@ -427,7 +443,7 @@ export const TEXT = {
     named: (address: string): string => `These values name the chart \`${address}\`, which this page doesn’t have.${pullCommand(address)}`,
     update: {
       title: ({ name, version }: OwnChart, from: string): string => `These values were made for ${name} ${from}, and this page has ${version}.`,
-      noDefaults: "It doesn’t know the old defaults.",
+      noDefaults: "The page doesn’t know the old defaults.",
       sameDefaults: "No default that you use has changed.",
       templates: "The templates may differ, so check the manifests.",
       list: "Changes of the chart",
@@ -448,6 +464,13 @@ export const TEXT = {
     readmeCut: "The package has the rest.",
     guessing: "Looking for the chart’s main values…",
     noEffect: "This value changes no manifest.",
+    unknownKey: "The chart doesn’t have this key, so it changes no manifest.",
+    misplaced: {
+      question: (name: string, keys: readonly string[]): string =>
+        `These look like values of ${name}, because of ${keys.slice(0, 3).map((key) => `\`${key}\``).join(" and ")}. Its values belong below \`custom\`: at the top level, they are settings of the database.`,
+      move: "Move them below custom",
+      keep: "They are for the database",
+    },
     turnOn: (switches: readonly string[]): string => `Turn on ${switches.join(" and ")}`,
     example: (text: string): string => `such as ${text}`,
     samplePassword: "the chart’s sample",
@@ -488,6 +511,7 @@ export const TEXT = {
   change: {
     title: "Change the running cluster",
     unknown: "This page doesn’t know which values the cluster runs with, so it can’t tell whether yours are safe. The command below checks that.",
+    unknownEffect: "This page can’t tell whether the change is safe. The command below checks that.",
     byValues: "This compares with the values that you started from. The page hasn’t seen the present state of the cluster.",
     managed: (tool: string): string => `The pasted objects were deployed with ${tool}, so these steps are for ${tool}.`,
     getSteps: "Get the steps",
@@ -640,6 +664,8 @@ export const TEXT = {
     causes: "Changed by",
     change: { added: "added", removed: "removed", changed: "changed", replaced: "replaced", same: "same" },
     notOfCluster: "Your cluster may not have the values that are compared here. Install has the steps for it.",
+    otherChart: (from: string, to: string | undefined): string => `This change replaces ${chartTitle(from)} with ${chartTitle(to)}.`,
+    missingChart: "This page doesn’t have the old chart, so it can’t compare the manifests.",
     sourceHasErrors: "The values to compare with have errors.",
     hasErrors: "Fix the errors in your values to see the changes.",
   },
@@ -749,6 +775,13 @@ export const TEXT = {
       store: "This takes the newest backup of the old release. An encrypted one needs that release’s key.",
       about: "The command asks, replaces all data in the cluster, and checks each pod’s copy. It keeps clients away meanwhile.",
       noName: "NAME",
+    },
+    nodes: (count: number): string => `Your Kubernetes cluster needs ${count} nodes, because each pod gets its own. With fewer nodes, some pods stay Pending.`,
+    open: {
+      title: (name = "the application"): string => `Open ${name}`,
+      address: ({ kind, name }: Entrance): string => `Address of the ${kind} ${name}`,
+      dns: "The host name needs a DNS record that leads to your cluster.",
+      find: ({ kind, name }: Entrance): string => `This command shows where the ${kind} ${name} listens`,
     },
     connect: {
       title: "Connect",

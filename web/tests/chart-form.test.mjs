@@ -49,7 +49,7 @@ test("the objects take two rows at most, and the search covers no line", async (
   const search = await page.locator(".search-box").boundingBox();
   assert.ok(search.y + search.height <= (await page.locator(".code").boundingBox()).y);
   const colorOf = (selector) => page.locator(selector).first().evaluate((element) => getComputedStyle(element).backgroundColor);
-  assert.notEqual(await colorOf(".line.touched"), await colorOf("li.warning"));
+  assert.notEqual(await colorOf(".line.touched"), await colorOf(".to-do"));
 }, LAPTOP);
 
 test("a default is amended, pasted lines stay lines, and typing goes on after them", async (page) => {

@@ -176,6 +176,7 @@ describe("values.yaml", { skip }, () => {
 
   for (const [text, expected] of [
     ["a: 1\n# Why.\n# className: nginx\n# ref: https://a.test\n# Note: b\n# as follows:\n# c: is a sentence\n", { "": "a,className" }],
+    ["# password:\na: 1\n# token: <your token>\n# user:\n\n# modes:\n#  * fast\n# Write it as\n# follows:\nb: 1\n", { "": "a,b,password,token,user" }],
     ["a: 1\n# hosts:\n# - a.test\n# tls:\n# Create it first.\n# - secretName: a\n#   hosts: [b]\n", { "/hosts": "list of text", "/tls": "list of secretName,hosts" }],
     ["## Example:\n## ports:\n##   - port: 1\n##\nports: []\n", { "": "ports", "/ports": "list of port" }],
     ["securityContext: {}\n# fsGroup: 1\nlabels: {}\n# a.test/b: c\n# port: 1\n", { "": "securityContext,labels,port", "/securityContext": "fsGroup" }],

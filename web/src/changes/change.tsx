@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 import type { Commands } from "../engine/types.ts";
 import { hasPastedManifests } from "../state/comparison.ts";
 import { release } from "../state/draft.ts";
-import { existingValues, isRunning, isStateKnown } from "../state/existing.ts";
+import { existingValues, isRunning, isStateKnown, runningChart } from "../state/existing.ts";
 import { changesNothing, planning, verdict } from "../state/plan.ts";
 import { isGitOps } from "../state/tool.ts";
 import { ApplyCommand, CliCommand } from "../steps/cli-command.tsx";
@@ -14,6 +14,7 @@ import { ToolQuestion } from "../steps/tool-question.tsx";
 import { TEXT } from "../text.ts";
 import { Snippet } from "../ui/snippet.tsx";
 import { changingTool, hasChoice, manager, method } from "./method.ts";
+import { isOtherChart, OtherChartNote } from "./other-chart.tsx";
 import { ChangedSettings, CopyPlan, PlanSteps, PlanView } from "./plan.tsx";
 
 const { change: TEXTS } = TEXT;
@@ -26,6 +27,7 @@ export function ClusterChange({ guide, children }: { guide: Guide | undefined; c
   const hasSteps = method.value !== null || (verdict.value === "planning" && planned !== null && !changesNothing(planned));
   return (
     <>
+      {!hasPastedManifests.value && isOtherChart(runningChart.value) && <OtherChartNote from={runningChart.value} />}
       <Effects />
       {hasSteps && hasChoice.value && <ToolQuestion />}
       {hasSteps && manager.value !== null && <p>{TEXTS.managed(TEXT.install.tools[manager.value])}</p>}
@@ -50,7 +52,7 @@ function Effects() {
   if (!isPasted && (verdict.value === "unknown" || !(isStateKnown.value || isAlarming))) {
     return (
       <>
-        <p class="banner warning">{TEXTS.unknown}</p>
+        <p class="banner warning">{isOtherChart(runningChart.value) ? TEXTS.unknownEffect : TEXTS.unknown}</p>
         <ChangedSettings settings={planned?.settings ?? []} />
       </>
     );

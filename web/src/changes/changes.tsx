@@ -4,6 +4,7 @@ import { ask } from "../engine/client.ts";
 import type { Difference, DocumentDifference, Line, SettingEffect } from "../engine/types.ts";
 import { titleOf } from "../form/schema.ts";
 import { about } from "../state/about.ts";
+import { hasChart } from "../state/charts.ts";
 import { hasPastedManifests, imported, isFromNewCluster, usedExample } from "../state/comparison.ts";
 import { type Draft, NEW_CLUSTER } from "../state/draft.ts";
 import { comparesWithCluster, mayRun } from "../state/existing.ts";
@@ -16,6 +17,7 @@ import { useGuide, ValuesButton } from "../steps/prerequisites.tsx";
 import { TEXT } from "../text.ts";
 import { useAnswer } from "../ui/use-answer.ts";
 import { ClusterChange } from "./change.tsx";
+import { isOtherChart, OtherChartNote } from "./other-chart.tsx";
 import { CopyPlan, PlanSteps, PlanView } from "./plan.tsx";
 import { RunningCluster } from "./running.tsx";
 import "../ui/lines.css";
@@ -25,6 +27,8 @@ interface Source {
   id: string;
   title: string;
   text: string;
+  /** The ID of their chart. Absent: that of the draft. */
+  chart?: string | undefined;
 }
 const DEFAULTS: Source = { id: "defaults", title: TEXT.changes.defaults, text: "" };
 const NEW: Source = { id: "new", title: TEXT.changes.newCluster, text: NEW_CLUSTER.text };
@@ -34,7 +38,7 @@ const selectedSource = signal<string | null>(null);
 
 function listSources(): Source[] {
   const sources = [DEFAULTS, NEW];
-  if (imported.value !== null) sources.push({ id: "imported", title: TEXT.changes.imported(imported.value.name), text: imported.value.text });
+  if (imported.value !== null) sources.push({ id: "imported", title: TEXT.changes.imported(imported.value.name), text: imported.value.text, chart: imported.value.chart });
   for (const { name, text } of about.value?.examples ?? []) sources.push({ id: `example ${name}`, title: titleOf(name), text });
   return sources;
 }
@@ -83,11 +87,6 @@ function ChangesOfValues() {
   // The values of a link are the result of somebody's changes, and no start for them.
   const file = sources.find(({ id }) => id === "imported" && imported.value?.name !== TEXT.share.link);
   const source = sources.find(({ id }) => id === selectedSource.value) ?? example ?? file ?? (isFromNewCluster.value ? NEW : DEFAULTS);
-  const hasErrors = errors.value.length > 0;
-  const compare = async ({ release, text }: Draft): Promise<Difference | null> => ask("diff", { release, from: source.text, to: text });
-  // Null if the values to compare with have errors.
-  const { answer: difference, failure, isOutdated } = useAnswer(compare, source.text);
-  const { answer: planned = null, ...planning } = useAnswer(async (now) => makePlan({ values: source.text, manifests: null }, now), source.text);
   return (
     <>
       <label class="labelled-select">
@@ -105,19 +104,45 @@ function ChangesOfValues() {
           ))}
         </select>
       </label>
-      {hasErrors ? (
-        <p class="banner warning">{TEXT.changes.hasErrors}</p>
-      ) : (
-        <>
-          {difference === null && <p class="banner warning">{TEXT.changes.sourceHasErrors}</p>}
-          {difference === undefined && <p class="empty">{failure ?? TEXT.changes.working}</p>}
-          {difference && planning.failure !== null && <Settings effects={difference.effects} />}
-          <PlanView planned={planned} {...planning}>
-            {planned !== null && !changesNothing(planned) && <StepsFromValues planned={planned} />}
-          </PlanView>
-          <div aria-busy={isOutdated}>{difference && <Files documents={difference.documents} />}</div>
-        </>
-      )}
+      {errors.value.length > 0 ? <p class="banner warning">{TEXT.changes.hasErrors}</p> : <Comparison source={source} />}
+    </>
+  );
+}
+
+function Comparison({ source }: { source: Source }) {
+  if (!isOtherChart(source.chart)) return <ComparisonInChart source={source} />;
+  return (
+    <>
+      <OtherChartNote from={source.chart} />
+      {hasChart(source.chart) && <Plan source={source} />}
+    </>
+  );
+}
+
+/** The engine compares lines only within one chart. */
+function ComparisonInChart({ source }: { source: Source }) {
+  const compare = async ({ release, text }: Draft): Promise<Difference | null> => ask("diff", { release, from: source.text, to: text });
+  // Null if the values to compare with have errors.
+  const { answer: difference, failure, isOutdated } = useAnswer(compare, source.text);
+  return (
+    <>
+      {difference === null && <p class="banner warning">{TEXT.changes.sourceHasErrors}</p>}
+      {difference === undefined && <p class="empty">{failure ?? TEXT.changes.working}</p>}
+      <Plan source={source} effects={difference?.effects ?? []} />
+      <div aria-busy={isOutdated}>{difference && <Files documents={difference.documents} />}</div>
+    </>
+  );
+}
+
+/** `effects` are shown if there is no plan. */
+function Plan({ source: { text, chart }, effects = [] }: { source: Source; effects?: SettingEffect[] }) {
+  const { answer: planned = null, ...planning } = useAnswer(async (now) => makePlan({ values: text, chart, manifests: null }, now), `${chart}\n${text}`);
+  return (
+    <>
+      {planning.failure !== null && <Settings effects={effects} />}
+      <PlanView planned={planned} {...planning}>
+        {planned !== null && !changesNothing(planned) && <StepsFromValues planned={planned} />}
+      </PlanView>
     </>
   );
 }

@@ -11,6 +11,7 @@ import { highlightedSetting, resultTab, showFinding, showLinesOf } from "../stat
 import { TEXT } from "../text.ts";
 import { Icon } from "../ui/icon.tsx";
 import { Prose, splitFirstSentence } from "../ui/prose.tsx";
+import { DoubtsAt } from "./doubts.tsx";
 import { changeField, fieldValue, openText } from "./field-value.ts";
 import { FindingAction } from "./finding-action.tsx";
 import { NoEffect } from "./own/no-effect.tsx";
@@ -53,7 +54,7 @@ function FindingItem({ finding, path }: { finding: Finding; path: string }) {
     <li class={finding.severity}>
       <strong>{TEXT.findings[finding.severity]}</strong>{" "}
       {finding.path !== path && path !== "" && <code>{dotted(finding.path.slice(path.length))} </code>}
-      {path === "" && (
+      {path === "" && finding.path !== "" && (
         <button type="button" class="quiet" onClick={() => showFinding(finding)}>
           <code>{dotted(finding.path)}</code>
         </button>
@@ -151,6 +152,7 @@ export function Field({ setting, title, isRequired = false, onEdit }: FieldProps
         </div>
       )}
       {setting.isOwn && <NoEffect path={path} />}
+      <DoubtsAt path={path} />
       {hasSample.value && <p class="sample">{TEXT.form.sample}</p>}
       {isMissing ? <p class="problem" id={`${id}.found`}>{TEXT.form.required}</p> : <FindingsAt path={path} withChildren id={`${id}.found`} />}
       {title === undefined && <Help setting={setting} id={`${id}.about`} />}

@@ -10,7 +10,7 @@ import { Icon } from "../ui/icon.tsx";
 import { EditError } from "./edit-error.tsx";
 import { Examples } from "./examples.tsx";
 import { GroupSection, openGroupsOf, OwnValues } from "./groups.tsx";
-import { changedOnly, fields, groups, isFiltered, isSearchingManifests, ownGroup, showAll, sortBySearch, visibleSettings } from "./visible.ts";
+import { changedOnly, fieldBeside, fields, groups, isFiltered, isSearchingManifests, ownGroup, showAll, sortBySearch, visibleSettings } from "./visible.ts";
 
 const hasDatabaseSettings = computed(() => [...visibleSettings.value].some(({ isOwn }) => !isOwn));
 
@@ -121,7 +121,7 @@ function useTargetSetting(): void {
     if (target === null) return;
     targetSetting.value = null;
     const { path, line, column } = target;
-    const field = fields.peek().find((setting) => isWithin(path, setting.path) || isWithin(setting.path, path));
+    const field = fields.peek().find((setting) => isWithin(path, setting.path) || isWithin(setting.path, path)) ?? fieldBeside(path);
     if (field === undefined) {
       // An unknown key has no field, but a line in the text.
       if (typeof line === "number") showLine(line, column ?? 1);
@@ -153,6 +153,6 @@ function focusSetting(path: string, fieldPath: string): void {
   // A group that was closed during a search isn't recorded as closed.
   const group = field?.closest("details");
   if (group) group.open = true;
-  field?.scrollIntoView({ block: "center" });
+  (exact?.closest(".field") ?? field)?.scrollIntoView({ block: "center" });
   (exact?.matches(`${INPUTS}, fieldset`) === true ? exact : first)?.focus({ preventScroll: true });
 }

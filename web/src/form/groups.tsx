@@ -12,6 +12,7 @@ import { addedSetting } from "./own/free.ts";
 import { isMaskedAt } from "./own/masks.ts";
 import { usePastedYaml } from "./own/pasted-yaml.tsx";
 import type { Group } from "./own/sections.ts";
+import { requestedFields } from "./own/requested.ts";
 import type { Setting } from "./schema.ts";
 import { TextOnly } from "./text-only.tsx";
 import { changedSettings, isFiltered, sortBySearch, visibleSettings } from "./visible.ts";
@@ -134,12 +135,13 @@ function SettingNode({ setting }: { setting: Setting }) {
 /** More keys would be a whole values file in the wrong place. */
 const MAX_ADDED = 50;
 
-/** The keys that the user's values add to one of the chart's mappings. */
+/** The keys that the user's values add to one of the chart's mappings, or that a template asks for. */
 function AddedKeys({ setting }: { setting: Setting }) {
   const value = useComputed(() => valueAt(values.value, setting.path)).value;
   const yaml = usePastedYaml(setting, value);
   const isOutermost = !isEmptyValue(valueAt(chartValues.value, parentOf(setting.path)));
-  const keys = Object.keys(objectOf(value)).filter((key) => !setting.children.some((child) => child.key === key));
+  const requested = requestedFields.value.filter(({ path }) => parentOf(path) === setting.path).map(({ key }) => key);
+  const keys = [...new Set([...requested, ...Object.keys(objectOf(value))])].filter((key) => !setting.children.some((child) => child.key === key));
   return (
     <>
       {keys.slice(0, MAX_ADDED).map((key) => (

@@ -3,7 +3,9 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { about } from "../state/about.ts";
 import { chart } from "../state/chart.ts";
 import { fieldResets } from "../state/draft.ts";
+import { openDoubts } from "../state/lint.ts";
 import { passwordLike } from "../state/password.ts";
+import { samples } from "../state/samples.ts";
 import { TEXT } from "../text.ts";
 import { TextInput } from "../ui/text-input.tsx";
 import { isSampleAt } from "./own/passwords.ts";
@@ -67,6 +69,8 @@ function placeholderOf({ type, value, id }: ValueProps): string {
 
 /** A generated password can't replace a key that has a format of its own. */
 const isKeyFile = (id: string, sample: string): boolean => isPrivateKey(sample) || /(private|tls|ssh|gpg|pgp|rsa|host|deploy)\W?key|htpasswd/i.test(id);
+
+const needsReplacing = (path: string): boolean => samples.peek().includes(path) || openDoubts.peek().some((doubt) => doubt.path === path);
 
 export function TextField(props: ValueProps) {
   const { type, value, change, id, label } = props;
@@ -132,6 +136,7 @@ export function TextField(props: ValueProps) {
         placeholder={hidesSample ? TEXT.chart.samplePassword : placeholderOf(props)}
         isDocument={type.isDocument}
         isMasked={isSecret && !isRevealed}
+        isSample={() => needsReplacing(id.slice("set".length))}
         inputMode={type.takesDecimals ? "decimal" : type.kind === "integer" && !type.isGuessed ? "numeric" : undefined}
         class={type.kind}
         setText={(to) => {

@@ -1,11 +1,13 @@
 // Which settings the form shows, and in which order: by search, by what is changed, or by level.
 import { computed, type ReadonlySignal, signal } from "@preact/signals";
 import { hasNoEngine } from "../engine/status.ts";
+import type { Json } from "../engine/types.ts";
 import { about } from "../state/about.ts";
 import { chart, chartValues, CUSTOM } from "../state/chart.ts";
-import { isObject, isSet, isWithin, keysOf, parentOf } from "../state/json.ts";
+import { isObject, isSet, isWithin, keysOf, objectOf, parentOf, pointer, valueAt } from "../state/json.ts";
 import { areOriginsCurrent, origins } from "../state/origins.ts";
-import { fileKey, files, findings, values } from "../state/results.ts";
+import { allValues, fileKey, files, findings, values } from "../state/results.ts";
+import { computedList } from "../state/steady.ts";
 import { isTracingLines, settingsQuery } from "../state/views.ts";
 import { type Group, sectionOf } from "./own/sections.ts";
 import { leaves, readOwnSettings, readSettings, type Setting, type ValueType } from "./schema.ts";
@@ -37,6 +39,20 @@ const fieldsByFirstKey = computed(() => Map.groupBy(fields.value, ({ path }) => 
 
 /** The group with all of the chart's own values. */
 export const ownGroup = computed(() => (ownSettings.value.length === 0 ? null : sectionOf(ownSettings.value)));
+
+function addedBelow({ kind, path, children }: Setting): string[] {
+  if (kind !== "object") return [];
+  const added = Object.keys(objectOf(valueAt(values.value, path))).filter((key) => !children.some((child) => child.key === key));
+  return [...added.map((key) => path + pointer([key])), ...children.flatMap(addedBelow)];
+}
+/** The keys below `custom` that the user's values have, and the chart doesn't list. */
+export const addedPaths = computedList(() => ownSettings.value.flatMap(addedBelow));
+
+/** Returns a field of the chart's mapping that a key is added to. The form shows the key together with that field. */
+export function fieldBeside(path: string): Setting | undefined {
+  const parent = settingAt(parentOf(path));
+  return parent?.isOwn === true && parent.isOpen ? leaves(parent.children).at(-1) : undefined;
+}
 
 /** The groups of the database. A setting without a group isn't shown: that is Helm's `global`, which the chart ignores. */
 export const groups = computed<Group[]>(() =>
@@ -94,7 +110,18 @@ const contains = (text: string, word: string): boolean =>
 const matches = (text: string): boolean =>
   searchWords.value.every((word) => [word, word.replaceAll("-", "")].some((spelling) => contains(text, spelling)));
 
-const foundByWords = computed(() => fields.value.filter((setting) => matches(setting.allWords)));
+/** Returns the keys inside a value, and the names of its entries, such as those of environment variables. */
+function keysIn(value: Json | undefined): string[] {
+  if (Array.isArray(value)) return value.flatMap(keysIn);
+  return Object.entries(objectOf(value)).flatMap(([key, child]) => [key === "name" && typeof child === "string" ? child : key].concat(keysIn(child)));
+}
+
+const keysAt = (path: string): string => keysIn(valueAt(allValues.value, path)).join(" ").toLowerCase();
+
+const foundByWords = computed(() => {
+  const added = addedPaths.value.filter((path) => matches(`${keysOf(path).join(".").toLowerCase()} ${keysAt(path)}`));
+  return [...fields.value.filter(({ allWords, path }) => matches(`${allWords} ${keysAt(path)}`)), ...added.flatMap((path) => fieldBeside(path) ?? [])];
+});
 /** How many fields show the number of their lines. */
 export const lineCounters = signal(0);
 /** Whether the page needs to know which setting made which line. That takes about a second of work after each change. */

@@ -1,6 +1,8 @@
-// The hooks and the notes of a chart with an application.
+// The hooks, the address and the notes of a chart with an application.
 import type { HookLine } from "../engine/types.ts";
-import { notes } from "../state/lint.ts";
+import { chart } from "../state/chart.ts";
+import type { ReadEntrance } from "../state/entrances.ts";
+import { entrances, notes } from "../state/lint.ts";
 import { tool } from "../state/tool.ts";
 import { Step } from "../steps/step.tsx";
 import { TEXT } from "../text.ts";
@@ -27,6 +29,40 @@ export function Hooks({ hooks }: { hooks: readonly HookLine[] }) {
         </a>
       </p>
     </section>
+  );
+}
+
+const { open: OPEN } = TEXT.install;
+
+/** Returns the address of a host. A route gets its TLS from another object, so its address has no scheme. */
+function urlOf({ kind, tlsHosts }: ReadEntrance, host: string): string {
+  if (kind !== "Ingress") return host;
+  return `${tlsHosts.some((one) => one === host || one === host.replace(/^[^.]+/, "*")) ? "https" : "http"}://${host}`;
+}
+
+function Address({ entrance }: { entrance: ReadEntrance }) {
+  const { kind, name, namespace, hosts } = entrance;
+  const urls = [...new Set(hosts)].filter((host) => host !== "" && !host.startsWith("*")).map((host) => urlOf(entrance, host));
+  return (
+    <>
+      {urls.length > 0 && <Snippet label={OPEN.address(entrance)} text={`${urls.join("\n")}\n`} />}
+      <p class="about">
+        {urls.length > 0 && OPEN.dns} {OPEN.find(entrance)}:
+      </p>
+      <Snippet label={OPEN.find(entrance)} text={`kubectl get --namespace ${namespace} ${kind.toLowerCase()}/${name}\n`} />
+    </>
+  );
+}
+
+export function AddressStep() {
+  const own = entrances.value.filter(({ leadsToDatabase }) => !leadsToDatabase).toSorted((one, other) => other.hosts.length - one.hosts.length);
+  if (own.length === 0) return null;
+  return (
+    <Step title={OPEN.title(chart.value?.name)}>
+      {own.map((entrance) => (
+        <Address key={`${entrance.kind}/${entrance.name}`} entrance={entrance} />
+      ))}
+    </Step>
   );
 }
 

@@ -5,7 +5,7 @@ import { source } from "../state/data.ts";
 import { release } from "../state/draft.ts";
 import { answerRunning, isUndecided, move, needsPastedManifests } from "../state/existing.ts";
 import { verdict } from "../state/plan.ts";
-import { featureLines, isPaused, picture } from "../state/results.ts";
+import { featureLines, isPaused, neededNodes, picture } from "../state/results.ts";
 import { isGitOps, tool } from "../state/tool.ts";
 import { CliCommand } from "../steps/cli-command.tsx";
 import { type Guide, Prerequisites, useGuide } from "../steps/prerequisites.tsx";
@@ -14,7 +14,7 @@ import { ToolQuestion } from "../steps/tool-question.tsx";
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
 import { Snippet } from "../ui/snippet.tsx";
-import { Hooks, NotesStep } from "./application.tsx";
+import { AddressStep, Hooks, NotesStep } from "./application.tsx";
 import { ApplicationStep, ConnectStep } from "./connect.tsx";
 import { DeploySteps } from "./deploy.tsx";
 import { loadCommand } from "./load-command.ts";
@@ -30,6 +30,7 @@ export function Install() {
       {isOutdated && guide !== undefined && <p class="updating">{TEXT.updating}</p>}
       {failure !== null && <p class="empty">{failure}</p>}
       {pause !== undefined && <p class="banner warning">{pause.text}</p>}
+      {neededNodes.value > 0 && <p class="about">{TEXT.install.nodes(neededNodes.value)}</p>}
       {isUndecided.value ? <p class="banner warning">{TEXT.importQuestion.first}</p> : <Checklist guide={guide} />}
       <OtherFiles />
       <Links />
@@ -90,6 +91,7 @@ function LaterSteps({ guide, isNew }: { guide: Guide | undefined; isNew: boolean
   return (
     <>
       <LoadStep />
+      <AddressStep />
       <NotesStep />
       <ConnectStep routes={routes} />
       <BackupStep test={backupTest} isEmpty={isNew && source.value === null} />

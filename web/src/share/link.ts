@@ -4,6 +4,7 @@ import { batch, effect, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import { engineState } from "../engine/status.ts";
+import { chartNamedIn } from "../state/chart-id.ts";
 import { areChartsLoaded } from "../state/charts.ts";
 import { imported } from "../state/comparison.ts";
 import { data, setData, source } from "../state/data.ts";
@@ -18,6 +19,7 @@ import { openLinked, restoreOwn, restoreVisit } from "../state/visits.ts";
 import { TEXT } from "../text.ts";
 import { addressChoices, currentLink, followHistory, isNewEntry, writeLink } from "./address.ts";
 import { choices } from "./choices.ts";
+import { quoteSecretNumbers } from "./numbers.ts";
 import { SCENARIO_PART } from "./place.ts";
 
 /** Why the link in the address can't be opened. */
@@ -102,17 +104,18 @@ async function openLink(hash: string, values: string): Promise<void> {
     if (currentLink() !== hash) return;
     batch(() => {
       openLinked({ release: opened.release, text: opened.text }, values, addressChoices.data, omittedIn(opened));
-      if (opened.running) openAsRunning(opened.values);
+      if (opened.running) openAsRunning(opened.values, { chart: opened.release.chart });
     });
     if (opened.omitted.length > 0) dialog.value = "secrets";
-    imported.value = { name: TEXT.share.link, text: opened.text };
+    imported.value = { name: TEXT.share.link, text: opened.text, chart: chartNamedIn(opened.values) ?? opened.release.chart };
   }
   if (hadValues) notify(TEXT.share.opened, draft.peek());
 }
 
 /** Makes the link of a draft, and writes it into the address if the draft is still open. */
 function updateAddress(of: Draft, scenario: string, running = isRunning.peek()): void {
-  ask("share", { ...of, running, missing: missingValues.peek() }).then(
+  const missing = missingValues.peek();
+  quoteSecretNumbers(of).then(async (quoted) => ask("share", { ...quoted, running, missing })).then(
     ({ link: values }) => {
       const link = values + scenario;
       const isTooLong = link.length > MAX_LENGTH;

@@ -20,6 +20,7 @@ import { urlOf } from "./address.ts";
 import { choices } from "./choices.ts";
 import { Dialog } from "./dialog.tsx";
 import { MAX_LENGTH, scenarioPart } from "./link.ts";
+import { quoteSecretNumbers } from "./numbers.ts";
 import { chosenPaths, type Row, rowsOf } from "./texts.ts";
 
 /** The user's choices. One for a text doesn't count for the next text in its place. */
@@ -38,10 +39,12 @@ interface Offer {
 }
 
 async function makeOffer(now: Draft): Promise<Offer> {
-  const request = { ...now, running: isRunning.peek(), missing: missingValues.peek() };
-  const [{ shared, texts }, [values = null]] = await Promise.all([ask("offer", request), ask("parse", now.text)]);
+  const state = { running: isRunning.peek(), missing: missingValues.peek() };
+  const [{ shared, texts }, [values = null]] = await Promise.all([ask("offer", { ...(await quoteSecretNumbers(now)), ...state }), ask("parse", now.text)]);
   const rows = rowsOf(texts, values);
-  return { ...(rows.length === 0 ? shared : (await ask("offer", { ...request, chosen: chosenPaths(rows, isTicked) })).shared), rows };
+  if (rows.length === 0) return { ...shared, rows };
+  const chosen = chosenPaths(rows, isTicked);
+  return { ...(await ask("offer", { ...(await quoteSecretNumbers(now, chosen)), ...state, chosen })).shared, rows };
 }
 
 /** While a choice isn't in the link yet, the rows stay, but there is no link. */

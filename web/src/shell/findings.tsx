@@ -2,7 +2,7 @@
 import { computed, signal } from "@preact/signals";
 import type { Finding } from "../engine/types.ts";
 import { FindingAction } from "../form/finding-action.tsx";
-import { withoutEffect } from "../form/own/effects.ts";
+import { noEffectText, unknownKeys, withoutEffect } from "../form/own/effects.ts";
 import { about } from "../state/about.ts";
 import { isUndecided } from "../state/existing.ts";
 import { dotted } from "../state/json.ts";
@@ -29,7 +29,7 @@ export function Findings() {
 const isToggled = signal(false);
 const hasNoField = ({ path, code }: Finding): boolean => path === "" || code === "unknown-key";
 /** In the form, findings are next to their fields. The list is open if some have no field, and beside the text. */
-const isOpen = computed(() => isToggled.value !== (settingsTab.value === "values" || findings.value.some(hasNoField)));
+const isOpen = computed(() => isToggled.value !== (settingsTab.value === "values" || findings.value.some(hasNoField) || unknownKeys.value.length > 0));
 
 /** A component of its own, so that it is only drawn again when the findings change. */
 function List() {
@@ -74,7 +74,7 @@ function List() {
           {[...withoutEffect.value.keys()].map((path) => (
             <li key={path} class="warning">
               <button type="button" class="finding" onClick={() => showSetting(path)}>
-                <code class="where">{dotted(path)}</code> {TEXT.chart.noEffect}
+                <code class="where">{dotted(path)}</code> {noEffectText(path)}
               </button>
             </li>
           ))}
@@ -92,7 +92,9 @@ function Total() {
   if (sampleCount > 0) counts.push(TEXT.findings.samples(sampleCount));
   const openCount = tasks.value.length - errorCount - refusals.value.length - sampleCount + Number(isUndecided.value && errorCount === 0);
   if (openCount > 0) counts.push(TEXT.findings.open(openCount));
-  if (withoutEffect.value.size > 0) counts.push(TEXT.findings.withoutEffect(withoutEffect.value.size));
+  const unknownCount = unknownKeys.value.length;
+  if (unknownCount > 0) counts.push(TEXT.findings.unknownKeys(unknownCount));
+  if (withoutEffect.value.size > unknownCount) counts.push(TEXT.findings.withoutEffect(withoutEffect.value.size - unknownCount));
   const change = verdict.value;
   if (change === "dangerous" || change === "needs-steps") counts.push(TEXT.findings.change[change]);
   const isChecked = checkedDraft.value !== null && change !== "planning";

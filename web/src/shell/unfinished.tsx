@@ -1,7 +1,8 @@
 // The note above an unfinished result. Each of its entries leads to the field that needs an answer.
+import { KeepButton } from "../form/doubts.tsx";
 import { hasEarlierResult, isOutdated } from "../state/results.ts";
 import { type Task, tasks } from "../state/unfinished.ts";
-import { dialog, resultTab, settingsTab, showFinding, showSetting, showSettings } from "../state/views.ts";
+import { dialog, resultTab, settingsTab, showFinding, showResult, showSetting, showSettings } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 
 /** More would push the result out of view. */
@@ -16,9 +17,17 @@ function showInStart(id: string): void {
   });
 }
 
+/** Only the note above the result has the answer to a doubt without a field. */
+function showKeepButton(): void {
+  showResult(resultTab.peek() === "simulate" ? "manifests" : resultTab.peek());
+  setTimeout(() => document.querySelector<HTMLElement>(".to-do .finding-action")?.focus());
+}
+
 export function showTask(task: Task): void {
   if ("dialog" in task) dialog.value = task.dialog;
+  else if ("button" in task) document.getElementById(task.button)?.focus();
   else if ("input" in task) showInStart(task.input);
+  else if (task.doubt !== undefined && task.path === "") showKeepButton();
   else if (settingsTab.peek() === "start" && document.getElementById(`set${task.path}`) !== null) showInStart(`set${task.path}`);
   else if (task.finding === undefined) showSetting(task.path);
   else showFinding(task.finding);
@@ -36,6 +45,7 @@ export function Unfinished() {
             <button type="button" class="quiet" onClick={() => showTask(task)}>
               {task.text}
             </button>
+            {"doubt" in task && <KeepButton doubt={task.doubt} />}
           </li>
         ))}
         {all.length > MAX_TASKS && <li>{TEXT.unfinished.more(all.length - MAX_TASKS)}</li>}

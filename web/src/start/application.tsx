@@ -2,10 +2,11 @@
 import { computed, signal, useSignalEffect } from "@preact/signals";
 import { useRef } from "preact/hooks";
 import { Field, FindingList } from "../form/field.tsx";
+import { requestedFields } from "../form/own/requested.ts";
 import { nameInChart, type Setting } from "../form/schema.ts";
 import { ownGroup, ownSettings } from "../form/visible.ts";
 import { chart, CUSTOM } from "../state/chart.ts";
-import { isForAuthor, preventsApply } from "../state/chart-findings.ts";
+import { isForAuthor, preventsApply, THROWN } from "../state/chart-findings.ts";
 import type { LoadedChart } from "../state/charts.ts";
 import { isWithin } from "../state/json.ts";
 import { entrances } from "../state/lint.ts";
@@ -50,7 +51,7 @@ export function Application({ chart: own }: { chart: LoadedChart }) {
   useGuesses();
   const count = ownGroup.value?.fields.length ?? 0;
   const guesses = guessed.value !== null && guessed.value.root === ownSettings.value[0] ? (guessed.value.fields ?? []) : [];
-  const shown = [...new Set([...ownSettings.value.flatMap(requiredIn), ...marked.value, ...guesses, ...usePasswordFields()])];
+  const shown = [...new Set([...ownSettings.value.flatMap(requiredIn), ...requestedFields.value, ...marked.value, ...guesses, ...usePasswordFields()])];
   return (
     <>
       <h2 class="part">{own.name}</h2>
@@ -72,7 +73,7 @@ export function Application({ chart: own }: { chart: LoadedChart }) {
 function Remarks({ shown }: { shown: readonly Setting[] }) {
   // The list of findings can also have the warnings for the chart's author.
   const forUser = findings.value.filter((finding) => preventsApply(finding) || !isForAuthor(finding, values.peek()));
-  const others = forUser.filter(({ path }) => isWithin(path, `/${CUSTOM}`) && !shown.some((field) => isWithin(path, field.path)));
+  const others = forUser.filter(({ path, code }) => (code === THROWN || isWithin(path, `/${CUSTOM}`)) && !shown.some((field) => isWithin(path, field.path)));
   const exposing = entrances.value.filter(({ leadsToDatabase }) => !leadsToDatabase);
   return (
     <>

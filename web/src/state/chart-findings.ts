@@ -14,7 +14,20 @@ const hasPlace = ({ path, line, inChart }: Finding): boolean => path !== "" || (
 const TEMPLATE = / \(templates\/[^()]*\)$/;
 /** The message of a template that has failed quotes that template. */
 const isFailure = (finding: Finding): boolean => finding.code === "invalid-manifest" && finding.severity === "error" && !hasPlace(finding) && !TEMPLATE.test(finding.message);
-const isInTemplate = (finding: Finding): boolean => isFailure(finding) || finding.inChart?.includes("templates/") === true || (finding.path === "" && TEMPLATE.test(finding.message));
+/** The code of a finding that has only the sentence of a template's `throw`. */
+export const THROWN = "thrown";
+
+/** Returns the sentence that a template has thrown, and the line of that template. Null for all other findings. */
+export function readThrow(finding: Finding): { sentence: string; line: string } | null {
+  const [, sentence, line = ""] = (isFailure(finding) && /^error: ([^]*?)\n *--> .*\n.*\n *\d+ \| (.*)/m.exec(finding.message)) || [];
+  return sentence !== undefined && line.includes("throw(") ? { sentence, line } : null;
+}
+
+/** Whether it is about an image that can't be parsed, and the engine doesn't know the value behind that. */
+export const isInvalidImage = (finding: Finding): boolean => finding.code === "invalid-manifest" && finding.isRefusal === true && finding.path === "";
+
+const isInTemplate = (finding: Finding): boolean =>
+  isFailure(finding) || isInvalidImage(finding) || finding.inChart?.includes("templates/") === true || (finding.path === "" && TEMPLATE.test(finding.message));
 const isAboutOwnValue = ({ path }: Finding, own: Json): boolean => path !== "" && valueAt(own, path) !== undefined;
 
 /** Whether only a trial can tell which value causes a finding. The engine may only know the mapping with that value. */
@@ -34,8 +47,11 @@ export function leadToValues(findings: readonly Finding[], own: Json): Finding[]
   return findings.flatMap((finding) => {
     if (!isInTemplate(finding)) return finding;
     const cause = causes.value.get(finding.message);
+    const thrown = readThrow(finding);
+    // The value is often missing, so the user's values needn't have it.
+    if (thrown !== null) return { code: THROWN, severity: finding.severity, path: cause ?? "", message: thrown.sentence };
     const path = isAboutOwnValue(finding, own) && !isWithin(cause ?? "", finding.path) ? finding.path : cause;
-    if (!path || valueAt(own, path) === undefined) return finding;
+    if (!path || (valueAt(own, path) === undefined && !isInvalidImage(finding))) return finding;
     const key = `${finding.code} ${path}`;
     if (seen.has(key)) return [];
     seen.add(key);

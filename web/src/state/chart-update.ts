@@ -1,7 +1,6 @@
-// Remembers that the draft was made for another version of the hosted chart, until the user has read what has changed.
+// Remembers that the draft was made for another version of its chart, until the user has read what has changed.
 import { signal } from "@preact/signals";
 import { isText, outdatedChart, replacements } from "./draft.ts";
-import { forgetExactValues } from "./existing.ts";
 import { load, onChange, save, THIS_TAB } from "./store.ts";
 
 /** The ID of that version. */
@@ -12,8 +11,5 @@ onChange(replacements, () => {
   updatedFrom.value = outdatedChart.value;
 });
 onChange(outdatedChart, (id) => {
-  if (id === null) return;
-  updatedFrom.value = id;
-  // The page would render the running values with the new chart, and find no change.
-  forgetExactValues();
+  if (id !== null) updatedFrom.value = id;
 });

@@ -24,6 +24,8 @@ interface Key {
 const MAX_KEYS = 1000;
 /** Words that begin a remark. */
 const REMARK = /^(refs?|notes?|see|examples?|e\.?g\.?|default|todo|fixme|warning|important|https?|docs|source):/i;
+/** Words with a colon that end a sentence or are a heading. */
+const HEADING = /^(follows|following|below|like|this|these|here|are|is|of|or|and|as|use|usage|options|values|possible|available|allowed|valid|supported|required|optional):$/;
 const KEY = /^["']?([a-z][\w./-]*|[A-Z][A-Z\d_]+)["']?:(?: +(.*))?$/;
 const NAME = /^[a-z]\w*$/;
 /** An entry of a list, unlike a point in a description. */
@@ -42,7 +44,7 @@ function uncomment(line: string | undefined): Line | null {
 function readKey({ text }: Line): { key: string; value: string } | null {
   const [, key, rest = ""] = KEY.exec(text) ?? [];
   const value = rest.replace(/(^| )#.*/, "").trim();
-  return key === undefined || REMARK.test(text) || (value.includes(" ") && !/^["'[{]/.test(value)) ? null : { key, value };
+  return key === undefined || REMARK.test(text) || (value.includes(" ") && !/^["'[{<]/.test(value)) ? null : { key, value };
 }
 
 /** Returns the lines of YAML that belong to the one at `start`, without the sentences between them, and where they end. */
@@ -88,6 +90,10 @@ function pathOf(line: Line, isDirectlyBelow: boolean, parents: readonly Key[], v
   return parent === undefined || !/^[a-z][\w-]*$|^[A-Z\d]+_/.test(key) ? null : parent.path + pointer([key]);
 }
 
+/** Whether a word with a colon introduces the next line of a comment, and isn't a key without a value. */
+const isHeading = (line: Line, next: Line | null): boolean =>
+  HEADING.test(line.text) || (/^[a-z]+:$/.test(line.text) && next !== null && next.text !== "" && (next.column > line.column || /^[-*] /.test(next.text)));
+
 interface Block extends Omit<CommentedKey, "value"> {
   yaml: string[];
 }
@@ -110,8 +116,7 @@ function findBlocks({ text, comments, values }: OwnChart): Block[] {
       continue;
     }
     const { yaml, end } = readBlock(lines, at, line);
-    // A sentence can end with a colon.
-    if (path !== null && (yaml.length > 1 || !/^[a-z]+:$/.test(line.text))) blocks.push({ path, yaml, above });
+    if (path !== null && (yaml.length > 1 || !isHeading(line, uncomment(lines[at + 1])))) blocks.push({ path, yaml, above });
     [at, above] = [end - 1, []];
   }
   return blocks;

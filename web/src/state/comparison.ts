@@ -8,6 +8,8 @@ import { MAX_COPY } from "./visits.ts";
 interface Imported {
   readonly name: string;
   readonly text: string;
+  /** The ID of the chart that they were made for. Absent if nothing has named one. */
+  readonly chart?: string | undefined;
 }
 const isImported = (value: unknown): value is Imported => isObject(value) && isText(value["name"]) && isText(value["text"]);
 

@@ -20,6 +20,9 @@ export interface Context {
   readonly import: Import | null;
   /** The paths that a link has left out, unless the user goes on without them. Each has what the link has in its place, or null. */
   readonly omitted?: Readonly<JsonObject> | undefined;
+  /** The IDs of the doubts about which the user has said that the values are right. */
+  readonly accepted?: readonly string[];
 }
 export const isContext = (value: unknown): value is Context =>
-  isObject(value) && isData(value["data"]) && (value["import"] === null || isImport(value["import"])) && isObject(value["omitted"] ?? {});
+  isObject(value) && isData(value["data"]) && (value["import"] === null || isImport(value["import"])) && isObject(value["omitted"] ?? {}) &&
+  Array.isArray(value["accepted"] ?? []);

@@ -149,11 +149,16 @@ export function setDraft(to: Draft, { field = "", time = Date.now(), isFromLink 
   const [now, before] = [draft.peek(), context.peek()];
   const after = { ...before, ...parts };
   const isSameDraft = to.text === now.text && to.release === now.release;
-  if (isSameDraft && after.data === before.data && after.import === before.import && after.omitted === before.omitted) return;
+  if (isSameDraft && (Object.keys(after) as (keyof Context)[]).every((part) => after[part] === before[part])) return;
   isLinked = isFromLink;
   setHistory(addChange(history.peek(), { draft: isSameDraft ? now : to, context: after }, field, time));
   if (isOld) hasNewWork = false;
 }
+
+export const isAccepted = (doubt: string): boolean => context.value.accepted?.includes(doubt) === true;
+
+/** Records that the values are right, so that the page doesn't ask again. */
+export const accept = (doubt: string): void => setDraft(draft.peek(), { context: { accepted: [...(context.peek().accepted ?? []), doubt] } });
 
 /** Increases when other values replace the draft: those of a file, a link, an example or a cluster. */
 export const replacements = signal(0);

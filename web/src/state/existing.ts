@@ -1,7 +1,8 @@
 // What the page knows about clusters that exist: which releases run, which settings they have, and whether the draft replaces one.
 import { batch, computed, signal } from "@preact/signals";
 import type { Json } from "../engine/types.ts";
-import { hasPastedManifests } from "./comparison.ts";
+import { chartNamedIn } from "./chart-id.ts";
+import { hasPastedManifests, imported } from "./comparison.ts";
 import { areTexts, context, isText, release, setRelease, text } from "./draft.ts";
 import { isObject } from "./json.ts";
 import { load, onChange, save } from "./store.ts";
@@ -28,28 +29,24 @@ export function setRunning(isTrue: boolean): void {
 interface RunningValues {
   readonly id: string;
   readonly values: Json;
+  /** The ID of the chart that runs. Absent if nothing has named one. */
+  readonly chart?: string | undefined;
   /** Whether the user has said that exactly these values run. A link or a downloaded file may have changes that aren't applied. */
   readonly isExact?: boolean;
 }
+type Source = Pick<RunningValues, "chart" | "isExact">;
 const runningValues = signal(load("running.values", (value): value is RunningValues => isObject(value) && isText(value["id"])));
+const ownRunningValues = computed(() => (runningValues.value?.id === releaseId.value ? runningValues.value : null));
 
 /** Records the values of the draft's release. They are stored only if the draft has them, because they may contain secrets. */
-export function setRunningValues(values: Json, { isInDraft, isExact = false }: { isInDraft: boolean; isExact?: boolean }): void {
-  runningValues.value = { id: releaseId.peek(), values, isExact };
+export function setRunningValues(values: Json, { isInDraft, chart, isExact = false }: Source & { isInDraft: boolean }): void {
+  runningValues.value = { id: releaseId.peek(), values, chart, isExact };
   save("running.values", isInDraft ? runningValues.peek() : null);
 }
 
-/** Records that the page can't render the objects of the running release. */
-export function forgetExactValues(): void {
-  const known = runningValues.peek();
-  if (known?.isExact !== true) return;
-  runningValues.value = { ...known, isExact: false };
-  save("running.values", runningValues.peek());
-}
-
 /** Records that a link or a file has brought the values of a release that runs. A pasted cluster knows its values better. */
-export function openAsRunning(values: Json, isExact = false): void {
-  if (!hasPastedManifests.peek() || !isRunning.peek()) setRunningValues(values, { isInDraft: true, isExact });
+export function openAsRunning(values: Json, source: Source): void {
+  if (!hasPastedManifests.peek() || !isRunning.peek()) setRunningValues(values, { ...source, isInDraft: true });
   setRunning(true);
   comparesWithCluster.value = true;
 }
@@ -102,21 +99,31 @@ export function answerRunning(runs: boolean): void {
   });
 }
 
-/** Records that the imported values are those of a release that runs. */
-export function confirmImport(target: { name: string; namespace: string }, isExact: boolean): void {
+/** Records that the imported values are those of a release that runs. `chart` counts if the values name none. */
+export function confirmImport(target: { name: string; namespace: string }, isExact: boolean, chart = release.peek().chart): void {
   batch(() => {
     if (`${target.namespace}/${target.name}` !== releaseId.peek()) setRelease(target, "");
-    openAsRunning(context.peek().import?.values ?? null, isExact);
+    openAsRunning(context.peek().import?.values ?? null, { chart, isExact });
     answerRunning(true);
+    if (imported.value !== null) imported.value = { ...imported.value, chart: runningChart.value };
   });
 }
 
-/** Whether the page knows the state of the running release, so that it may call a change safe. */
-export const isStateKnown = computed(() => hasPastedManifests.value || (runningValues.value?.id === releaseId.value && runningValues.value.isExact === true));
+/** The ID of the chart that the running release has. Undefined if nothing has named one. */
+export const runningChart = computed(() => {
+  const running = ownRunningValues.value;
+  return running === null ? undefined : (chartNamedIn(running.values) ?? running.chart);
+});
+
+/** Whether the page knows the values and the chart of the running release, so that it may call a change safe. */
+export const isStateKnown = computed(() => {
+  const isChartKnown = runningChart.value !== undefined || release.value.chart === undefined;
+  return hasPastedManifests.value || (ownRunningValues.value?.isExact === true && isChartKnown);
+});
 
 /** The values of the cluster that the user has brought. Null for a new cluster, and if they are unknown. */
 export const existingValues = computed<Json>(() => {
   if (isUndecided.value) return context.value.import?.values ?? null;
-  const running = runningValues.value;
-  return isRunning.value && running?.id === releaseId.value ? running.values : (move.value?.values ?? null);
+  const running = ownRunningValues.value;
+  return isRunning.value && running !== null ? running.values : (move.value?.values ?? null);
 });

@@ -1,14 +1,17 @@
 // What `rqchart lint` adds to a preview, and the chart's notes. It simulates each single fault, so it runs when the user pauses.
 import { batch, computed, effect, signal } from "@preact/signals";
-import type { Entrance, Workload } from "../engine/types.ts";
+import type { Workload } from "../engine/types.ts";
 import { lintOf } from "./answers.ts";
-import type { Draft } from "./draft.ts";
+import { type Draft, isAccepted } from "./draft.ts";
+import { type Doubt, findDoubts, type ReadEntrance, readEntrances } from "./entrances.ts";
 import { reuse } from "./json.ts";
 import { afterPause } from "./pause.ts";
-import { checkedDraft, isOutdated, lintFindings } from "./results.ts";
+import { checkedDraft, files, isOutdated, lintFindings, values } from "./results.ts";
 
 export const notes = signal<string | null>(null);
-export const entrances = signal<readonly Entrance[]>([]);
+export const entrances = signal<readonly ReadEntrance[]>([]);
+const doubts = signal<readonly Doubt[]>([]);
+export const openDoubts = computed(() => (isOutdated.value ? [] : doubts.value.filter(({ id }) => !isAccepted(id))));
 /** Those of the application. */
 export const workloads = signal<readonly Workload[]>([]);
 export const databaseEntrances = computed(() => entrances.value.filter(({ leadsToDatabase }) => leadsToDatabase));
@@ -17,15 +20,23 @@ const lastLint = signal<{ draft: Draft; hasFailed: boolean } | null>(null);
 /** Until it is done, the draft may have an object that Kubernetes refuses, or that exposes the database. */
 export const lintState = computed(() => (lastLint.value?.draft !== checkedDraft.value ? "pending" : lastLint.value.hasFailed ? "failed" : "done"));
 
+async function inspect(now: Draft) {
+  const [rendered, own] = [files.peek(), values.peek()];
+  const linted = await lintOf(now);
+  const read = await readEntrances(linted.entrances, rendered);
+  return { ...linted, entrances: read, doubts: checkedDraft.peek() === now ? await findDoubts(read, now, own) : [] };
+}
+
 export async function lint(now: Draft): Promise<void> {
   // The tab Simulate reports why the second worker can't be started. The other findings don't depend on it.
-  const linted = await lintOf(now).catch(() => null);
+  const linted = await inspect(now).catch(() => null);
   if (checkedDraft.peek() !== now) return;
   batch(() => {
     lastLint.value = { draft: now, hasFailed: linted === null };
     if (linted === null) return;
     lintFindings.value = reuse(lintFindings.value, linted.findings);
     entrances.value = reuse(entrances.value, linted.entrances);
+    doubts.value = reuse(doubts.value, linted.doubts);
     workloads.value = reuse(workloads.value, linted.workloads);
     notes.value = linted.notes;
   });

@@ -2,12 +2,12 @@
 import { computed } from "@preact/signals";
 import { ask, whenChartsLoaded } from "../engine/client.ts";
 import { chart } from "./chart.ts";
+import { CHART_KEY, idAt } from "./chart-id.ts";
 import type { Draft } from "./draft.ts";
 import { isEqual, objectOf, valueAt } from "./json.ts";
 import { values } from "./results.ts";
 import { site } from "./site.ts";
 
-export const CHART_KEY = "/chart";
 /** It needs no quotes in YAML or in a shell. */
 const PLAIN_ADDRESS = /^oci:\/\/[\w.:/@+-]+\w$/;
 
@@ -18,13 +18,6 @@ export const sitePackage = computed(() => packageOf(chart.value?.id));
 const ownKey = computed(() => valueAt(values.value, CHART_KEY));
 /** The key `chart` of the file that the user downloads. */
 export const namedChart = computed(() => (ownKey.value === undefined ? sitePackage.value : typeof ownKey.value === "string" ? ownKey.value : null));
-
-/** Returns the ID of the chart at an address, if that has it: `oci://HOST/PATH/shop:1.0.0` or `shop-1.0.0.tgz`. */
-function idAt(address: string): string | null {
-  const pattern = address.startsWith("oci://") ? /\/([^/:@]+):([^/:@]+)(@.*)?$/ : /(?:^|\/)([^/]+?)-(v?\d+\.\d+\.\d+[^/]*)\.tgz$/;
-  const [, name, version] = pattern.exec(address) ?? [];
-  return name === undefined ? null : `${name}@${version?.replace("_", "+")}`;
-}
 
 /** Whether the file names the chart that the page renders. */
 export const namedChartState = computed<"none" | "same" | "other" | "unknown">(() => {

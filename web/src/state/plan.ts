@@ -4,9 +4,10 @@ import { ask } from "../engine/client.ts";
 import { messageOf, Superseded } from "../engine/errors.ts";
 import type { Commands, Planned, PlanVerdict } from "../engine/types.ts";
 import { commandsOf, manifestsOf } from "./answers.ts";
+import { hasChart } from "./charts.ts";
 import { hasPastedManifests, pastedManifests } from "./comparison.ts";
 import { type Draft, draft } from "./draft.ts";
-import { existingValues, isRunning, isStateKnown, isUndecided } from "./existing.ts";
+import { existingValues, isRunning, isStateKnown, isUndecided, runningChart } from "./existing.ts";
 import { afterPause } from "./pause.ts";
 import { isBusy, isOutdated } from "./results.ts";
 
@@ -25,19 +26,22 @@ export interface Planning {
 export interface Baseline {
   /** The text of its values. */
   values: string;
+  /** The ID of its chart. Absent: that of the draft. */
+  chart?: string | undefined;
   /** Its objects. Null if they must be rendered from the values. */
   manifests: string | null;
 }
 
-/** The state of the running cluster. Null if there is none, or if the page knows nothing about it. */
+/** The state of the running cluster. Null if there is none, or if the page lacks its values or its chart. */
 export const baseline = computed<Baseline | null>(() => {
   const values = JSON.stringify(existingValues.value ?? {});
   if (hasPastedManifests.value) return { values, manifests: pastedManifests.value };
-  return isRunning.value && !isUndecided.value && existingValues.value !== null ? { values, manifests: null } : null;
+  const isKnown = isRunning.value && !isUndecided.value && existingValues.value !== null && hasChart(runningChart.value);
+  return isKnown ? { values, chart: runningChart.value, manifests: null } : null;
 });
 
-const objectsOf = async ({ values, manifests }: Baseline, { release }: Draft): Promise<string> =>
-  manifests ?? (await ask("manifests", { release, text: values })).stream;
+const objectsOf = async ({ values, chart, manifests }: Baseline, { release }: Draft): Promise<string> =>
+  manifests ?? (await ask("manifests", { release: chart === undefined ? release : { ...release, chart }, text: values })).stream;
 
 let lastPlan: Promise<unknown> = Promise.resolve();
 

@@ -19,11 +19,17 @@ import { computedList } from "./steady.ts";
 const previewFindings = signal<readonly Finding[]>([]);
 /** The findings that only `rqchart lint` has, such as those about single faults. They come later. */
 export const lintFindings = signal<readonly Finding[]>([]);
-/** The findings as the engine reports them. */
-export const reportedFindings = computed(() => {
+const engineFindings = computed(() => {
   const others = [...lintFindings.value, ...sizeWarnings(withChartValues(parsedValues.value), dataBytes.value)];
   return others.length === 0 ? previewFindings.value : [...previewFindings.value, ...others];
 });
+/** Returns the number of nodes in the advice that each pod needs its own. That is a prerequisite, and no mistake. */
+const nodesIn = ({ code, path, message }: Finding): number =>
+  code === "hard-anti-affinity" && path.endsWith("/antiAffinity/host") ? Number(/^\d+/.exec(message)?.[0] ?? 0) : 0;
+/** Zero if pods may share a node. */
+export const neededNodes = computed(() => Math.max(0, ...engineFindings.value.map(nodesIn)));
+/** The mistakes as the engine reports them. */
+export const reportedFindings = computed(() => (neededNodes.value === 0 ? engineFindings.value : engineFindings.value.filter((finding) => nodesIn(finding) === 0)));
 const chartFindings = computedList(() => {
   const atValues = leadToValues(reportedFindings.value, parsedValues.value);
   return site.value?.chart === chart.value?.id ? forVisitors(atValues, parsedValues.value) : atValues;

@@ -18,9 +18,9 @@ export const SAMPLE_SQL = "CREATE TABLE example (\n  id INTEGER PRIMARY KEY,\n  
 export const SAMPLE_ADDRESSES = "192.0.2.0/24";
 
 /** Domains that nobody can own (RFC 2606). */
-const SAMPLE_DOMAIN = /(^|[./@])example\.(com|net|org)(?![\w.-])/;
+export const isSampleDomain = (text: string): boolean => /(^|[./@])example\.(com|net|org)(?![\w.-])/.test(text);
 const isSample = (value: Json | undefined): boolean =>
-  typeof value === "string" && ([SAMPLE_BUCKET, SAMPLE_ACCOUNT, SAMPLE_ISSUER, SAMPLE_CERTIFICATE, SAMPLE_SQL, SAMPLE_ADDRESSES].includes(value) || SAMPLE_DOMAIN.test(value));
+  typeof value === "string" && ([SAMPLE_BUCKET, SAMPLE_ACCOUNT, SAMPLE_ISSUER, SAMPLE_CERTIFICATE, SAMPLE_SQL, SAMPLE_ADDRESSES].includes(value) || isSampleDomain(value));
 
 /** The sample passwords that the manifests of a draft have, with the user's value for each. The form finds them, because it knows what is masked. */
 export const samplePasswords = signal<{ draft: Draft; used: readonly { path: string; own: Json | undefined }[] } | null>(null);

@@ -3,12 +3,14 @@ import { computed } from "@preact/signals";
 import type { Finding, Json } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
 import { chart } from "./chart.ts";
+import { THROWN } from "./chart-findings.ts";
 import { imported } from "./comparison.ts";
 import { data, dataBytes, dataText, source } from "./data.ts";
 import { isPreparingEdits } from "./edits.ts";
 import { has, isFilled } from "./features.ts";
 import { dotted, valueAt } from "./json.ts";
-import { databaseEntrances } from "./lint.ts";
+import { databaseEntrances, openDoubts } from "./lint.ts";
+import { misplacedKeys, MOVE_BUTTON } from "./misplaced.ts";
 import { missingValues } from "./omitted.ts";
 import { namedChartState } from "./package.ts";
 import { allValues, capacity, checkedDraft, errors, findings, isOutdated } from "./results.ts";
@@ -39,8 +41,8 @@ export const REQUIRED: Readonly<Record<string, string>> = {
 /** The IDs of the quick start's inputs that are no settings. */
 export const INPUTS = { amount: "data-amount", name: "data-name", backups: "question/backup", password: "question/auth" };
 
-/** Something to do, and where: at a setting, at one of those inputs, or in a dialog. */
-export type Task = { text: string } & ({ path: string; finding?: Finding } | { input: string } | { dialog: "secrets" | "import" });
+/** Something to do, and where: at a setting, at one of those inputs, in a dialog, or at the button with an ID. */
+export type Task = { text: string } & ({ path: string; finding?: Finding; doubt?: string } | { input: string } | { dialog: "secrets" | "import" } | { button: string });
 
 /** Says why the release is too small for the user's data. Null if it isn't. */
 export const shortage = computed(() => {
@@ -73,7 +75,13 @@ function isPublishedWithoutPassword(values: Json): boolean {
 
 const titleOf = (path: string): string => REQUIRED[path] ?? dotted(path);
 
-/** The warnings about objects that Kubernetes would refuse. */
+function taskFor(finding: Finding): Task {
+  const { path, code, message, inChart, line } = finding;
+  const object = /^[A-Z]\w+ [\w.-]+(?=: )/.exec(message)?.[0];
+  return { text: code === THROWN ? TEXTS.thrown(message) : TEXTS.wrong(titleOf(path) || (inChart ?? object ?? ""), line ?? null), path, finding };
+}
+
+/** The warnings about objects that Kubernetes would refuse, and about images that it can't parse. */
 export const refusals = computed(() => findings.value.filter(({ isRefusal, severity }) => isRefusal === true && severity === "warning"));
 
 /** A value that a link has left out is asked for once, also if its default is a sample. */
@@ -87,11 +95,13 @@ export const tasks = computed<readonly Task[]>(() => {
   const isOtherChart = chart.value !== null && namedChartState.value === "other";
   return [
     ...(isOtherChart ? [{ text: TEXTS.otherChart, dialog: "import" as const }] : []),
+    ...(misplacedKeys.value.length > 0 ? [{ text: TEXTS.misplaced, button: MOVE_BUTTON }] : []),
     ...missing.map((path) => ({ text: TEXTS.omitted(titleOf(path)), dialog: "secrets" as const })),
     ...empty.map((path) => ({ text: TEXTS.empty(titleOf(path)), path })),
-    ...wrong.map((finding) => ({ text: TEXTS.wrong(titleOf(finding.path) || (finding.inChart ?? ""), finding.line ?? null), path: finding.path, finding })),
+    ...wrong.map(taskFor),
     ...dataTasks(),
     ...openSamples.value.map((path) => ({ text: TEXTS.sample(titleOf(path)), path })),
+    ...openDoubts.value.map(({ id, question, path }) => ({ text: question, path, doubt: id })),
     ...(isPublishedWithoutPassword(allValues.value) ? [{ text: TEXTS.password, input: INPUTS.password }] : []),
   ];
 });

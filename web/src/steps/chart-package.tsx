@@ -2,8 +2,9 @@
 import { useState } from "preact/hooks";
 import { FindingsAt } from "../form/field.tsx";
 import { archiveOf, chart } from "../state/chart.ts";
+import { CHART_KEY } from "../state/chart-id.ts";
 import { edit } from "../state/edits.ts";
-import { CHART_KEY, namedChart, namedChartState, sitePackage } from "../state/package.ts";
+import { namedChart, namedChartState, sitePackage } from "../state/package.ts";
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
 import { TextInput } from "../ui/text-input.tsx";

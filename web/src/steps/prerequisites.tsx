@@ -29,7 +29,7 @@ async function loadGuide(now: Draft): Promise<Guide> {
 
 /** Loads the guide. There is none while the values have errors. */
 export function useGuide(): { guide: Guide | undefined; failure: string | null; isOutdated: boolean } {
-  const { answer, ...rest } = useAnswer(loadGuide, [username.value, isRunning.value, baseline.value?.manifests ?? baseline.value?.values].join("\n"));
+  const { answer, ...rest } = useAnswer(loadGuide, [username.value, isRunning.value, baseline.value?.chart, baseline.value?.manifests ?? baseline.value?.values].join("\n"));
   return { guide: errors.value.length > 0 ? undefined : answer, ...rest };
 }
 

@@ -11,6 +11,8 @@ interface TextInputProps {
   /** Whether it always has room for several lines. */
   isDocument?: boolean;
   isMasked?: boolean;
+  /** Whether the focus selects the text, so that typing replaces it. */
+  isSample?: () => boolean;
   class?: string;
   placeholder?: string;
   inputMode?: "decimal" | "numeric" | undefined;
@@ -46,7 +48,7 @@ function useLineBreaks(id: string, setText: (text: string) => void) {
   return { insert, keepLines };
 }
 
-export function TextInput({ setText, finish, isDocument = false, isMasked = false, inputMode, ...attributes }: TextInputProps) {
+export function TextInput({ setText, finish, isDocument = false, isMasked = false, isSample, inputMode, ...attributes }: TextInputProps) {
   const { id, value } = attributes;
   const { insert, keepLines } = useLineBreaks(id, setText);
   const [, redraw] = useState(0);
@@ -65,7 +67,10 @@ export function TextInput({ setText, finish, isDocument = false, isMasked = fals
     event.preventDefault();
     return setText(hasSeveralLines(text) ? text.replace(/\r\n?/g, "\n") : text.replace(/[\r\n]/g, ""));
   };
-  const common = { ...attributes, spellcheck: false, autocomplete: "off" };
+  const onFocus = ({ currentTarget }: { currentTarget: HTMLInputElement | HTMLTextAreaElement }): void => {
+    if (isSample?.() === true) currentTarget.select();
+  };
+  const common = { ...attributes, onFocus, spellcheck: false, autocomplete: "off" };
   if (isArea.current) return <textarea {...common} rows={6} onBlur={leave} onInput={(event) => setText(event.currentTarget.value)} />;
   return (
     <>

@@ -71,6 +71,26 @@ fn hooks(manifests: &[Manifest]) -> Vec<HookLine> {
     EVENTS.split(' ').flat_map(of_event).collect()
 }
 
+/// Returns the commands that wait for the pods of the database and of the application.
+fn wait_commands(manifests: &[Manifest]) -> String {
+    let mut objects = manifests.to_vec();
+    // A hook may be deleted already.
+    take_hooks(&mut objects);
+    let of_kind = |kind| objects.iter().filter(move |it| it.is_kind(kind));
+    ["StatefulSet", "Deployment", "DaemonSet"].into_iter().flat_map(of_kind).filter_map(wait_command).collect()
+}
+
+fn wait_command(workload: &Manifest) -> Option<String> {
+    let (namespace, spec) = (workload.namespace.as_deref().unwrap_or("default"), &workload.object["spec"]);
+    let target = format!("--namespace {namespace} {}/{}", workload.kind.to_ascii_lowercase(), workload.name);
+    if spec["updateStrategy"]["type"] != "OnDelete" {
+        return Some(format!("kubectl rollout status {target}\n"));
+    }
+    // `rollout status` refuses this strategy.
+    let pods = spec["replicas"].as_u64().filter(|pods| *pods > 0)?;
+    Some(format!("kubectl wait {target} --for=jsonpath='{{.status.readyReplicas}}'={pods} --timeout=10m\n"))
+}
+
 pub(super) fn installation(request: &InstallRequest) -> Result<Installation, String> {
     let manifests = plans::read("the manifests", &request.manifests)?;
     // The plan reports a text that can't be read.
@@ -80,11 +100,7 @@ pub(super) fn installation(request: &InstallRequest) -> Result<Installation, Str
     requirements.retain(|new| !existing.iter().any(|old| (&old.kind, &old.name) == (&new.kind, &new.name)));
     requirements.retain(|new| !running.iter().any(|old| (&old.kind, &old.name) == (&new.kind, &new.name)));
     let check = requirements::check_command(&manifests, &requirements);
-    let mut wait = String::new();
-    for set in manifests.iter().filter(|manifest| manifest.is_kind("StatefulSet")) {
-        let namespace = set.namespace.as_deref().unwrap_or("default");
-        wait.push_str(&format!("kubectl rollout status --namespace {namespace} statefulset/{}\n", set.name));
-    }
+    let wait = wait_commands(&manifests);
     let apply = format!("kubectl apply -f {}\n{wait}", request.file);
     let user = Some(request.user.as_str()).filter(|name| !name.is_empty());
     let (routes, backup_test) = (connect::routes_for(&manifests, user), connect::backup_test(&manifests));

@@ -8,6 +8,7 @@ use rqchart_core::diagnostic::{self, Code, Correction, Diagnostic, Severity};
 use rqchart_core::features::{self, Line};
 use rqchart_core::internal::CUSTOM;
 use rqchart_core::picture::Picture;
+use rqchart_core::rules::elsewhere::INVALID_IMAGE;
 use rqchart_core::rules::{exposes_database, is_entrance};
 use rqchart_core::summary::Summary;
 use schemars::JsonSchema;
@@ -244,13 +245,16 @@ impl From<Diagnostic> for Finding {
 
 impl From<diagnostic::Finding> for Finding {
     fn from(whole: diagnostic::Finding) -> Self {
+        // The API server accepts such an image, but the kubelet refuses it.
+        let is_invalid_image = whole.has_id(INVALID_IMAGE.id);
         let diagnostic::Finding { diagnostic: finding, correction, scenario, needs_feature_gate, .. } = whole;
         let is_in_chart = |at: &&diagnostic::Location| at.source.starts_with(rqchart::internal::CHART_FILE);
         let at = finding.location.as_ref().filter(|at| !is_in_chart(at));
         Self {
             in_chart: finding.location.as_ref().filter(is_in_chart).map(|at| format!("{}:{}", at.source, at.line)),
             code: finding.code.name(),
-            is_refusal: matches!(finding.code, Code::KubernetesField | Code::KubernetesTooOld) && !needs_feature_gate,
+            is_refusal: is_invalid_image
+                || matches!(finding.code, Code::KubernetesField | Code::KubernetesTooOld) && !needs_feature_gate,
             severity: match finding.severity {
                 Severity::Warning => Level::Warning,
                 Severity::Error => Level::Error,

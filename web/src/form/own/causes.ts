@@ -5,6 +5,7 @@ import type { Draft } from "../../state/draft.ts";
 import { checkedDraft, lintFindings, reportedFindings, values } from "../../state/results.ts";
 import { hasRendered, tryValues, withValue } from "../../state/trials.ts";
 import { editedSettings } from "./effects.ts";
+import { findRequested } from "./requested.ts";
 
 export const unexplained = (own: Json): Finding[] => reportedFindings.value.filter((finding) => needsCause(finding, own) && causes.peek().get(finding.message) !== "");
 
@@ -16,9 +17,13 @@ export async function findCauses(now: Draft): Promise<void> {
   // A switch only leads to the template that has the wrong value.
   const edited = editedSettings().toSorted((one, other) => Number(one.kind === "boolean") - Number(other.kind === "boolean"));
   const [certain, likely] = [new Map([...causes.peek()].filter(([, path]) => path === "")), new Map<string, string>()];
+  for (const finding of findings) {
+    const path = await findRequested(finding, now, own);
+    if (path !== null) certain.set(finding.message, path);
+  }
   const byDefault = await tryValues(now.release, {}, needsLint);
   // A chart can also fail because it needs a value.
-  for (const { message } of hasRendered(byDefault) ? byDefault.findings : []) certain.set(message, "");
+  for (const { message } of hasRendered(byDefault) ? byDefault.findings : []) if (!certain.has(message)) certain.set(message, "");
   for (const { path, kind } of edited) {
     const open = findings.filter(({ message }) => !certain.has(message) && !(kind === "boolean" && likely.has(message)));
     if (open.length === 0) break;

@@ -5,8 +5,9 @@ import type { Draft } from "../../state/draft.ts";
 import { isEqual, valueAt } from "../../state/json.ts";
 import { checkedDraft, values } from "../../state/results.ts";
 import { hasRendered, isSameResult, tryValues, withValue } from "../../state/trials.ts";
+import { TEXT } from "../../text.ts";
 import type { Setting } from "../schema.ts";
-import { changedSettings, focusedSettings } from "../visible.ts";
+import { addedPaths, changedSettings, focusedSettings } from "../visible.ts";
 import { isOff, switchesAbove, turnedOn } from "./switches.ts";
 
 /** Each value costs a rendering. */
@@ -19,16 +20,23 @@ export function editedSettings(): Setting[] {
   return edited.toSorted((one, other) => Number(focused.includes(other.path)) - Number(focused.includes(one.path))).slice(0, MAX_VALUES);
 }
 
+const editedPaths = (): string[] => [...editedSettings().map(({ path }) => path), ...addedPaths.value.slice(0, MAX_VALUES)];
+
 const found = signal<ReadonlyMap<string, readonly Setting[]>>(new Map());
 /** Their paths, each with the switches that would give it an effect. */
 export const withoutEffect = computed(() => {
   if (found.value.size === 0) return found.value;
-  const edited = new Set(editedSettings().map(({ path }) => path));
+  const edited = new Set(editedPaths());
   return new Map([...found.value].filter(([path]) => edited.has(path)));
 });
 
+/** The paths of the keys that the chart doesn't list, and that no template reads. */
+export const unknownKeys = computed(() => addedPaths.value.filter((path) => withoutEffect.value.get(path)?.length === 0));
+
+export const noEffectText = (path: string): string => (unknownKeys.value.includes(path) ? TEXT.chart.unknownKey : TEXT.chart.noEffect);
+
 /** Returns the switches that a value needs. Null if it has an effect already. */
-async function missingSwitches({ path }: Setting, { release }: Draft, own: Json, result: Trial): Promise<Setting[] | null> {
+async function missingSwitches(path: string, { release }: Draft, own: Json, result: Trial): Promise<Setting[] | null> {
   if (!isSameResult(result, await tryValues(release, withValue(own, path, undefined)))) return null;
   const switches = switchesAbove(path).filter((one) => isOff(one, own));
   if (switches.length === 0) return [];
@@ -37,14 +45,14 @@ async function missingSwitches({ path }: Setting, { release }: Draft, own: Json,
 }
 
 export async function checkEffects(now: Draft): Promise<void> {
-  const [own, edited] = [values.peek(), editedSettings()];
+  const [own, edited] = [values.peek(), editedPaths()];
   const result = edited.length === 0 ? null : await tryValues(now.release, own);
   if (result === null || !hasRendered(result)) return;
-  for (const setting of edited) {
-    const switches = await missingSwitches(setting, now, own, result);
+  for (const path of edited) {
+    const switches = await missingSwitches(path, now, own, result);
     if (checkedDraft.peek() !== now) return;
-    const others = [...found.peek()].filter(([path]) => path !== setting.path);
-    if (switches !== null) found.value = new Map(others).set(setting.path, switches);
-    else if (found.peek().has(setting.path)) found.value = new Map(others);
+    const others = [...found.peek()].filter(([other]) => other !== path);
+    if (switches !== null) found.value = new Map(others).set(path, switches);
+    else if (found.peek().has(path)) found.value = new Map(others);
   }
 }

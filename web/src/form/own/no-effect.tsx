@@ -3,7 +3,7 @@ import { useComputed } from "@preact/signals";
 import { editTogether } from "../../state/edits.ts";
 import { TEXT } from "../../text.ts";
 import { nameInChart } from "../schema.ts";
-import { withoutEffect } from "./effects.ts";
+import { noEffectText, withoutEffect } from "./effects.ts";
 
 export function NoEffect({ path }: { path: string }) {
   const switches = useComputed(() => withoutEffect.value.get(path)).value;
@@ -15,7 +15,7 @@ export function NoEffect({ path }: { path: string }) {
   };
   return (
     <p class="sample no-effect" role="status">
-      {TEXT.chart.noEffect}{" "}
+      {noEffectText(path)}{" "}
       {switches.length > 0 && (
         <button type="button" class="quiet" onClick={turnOn}>
           {TEXT.chart.turnOn(switches.map(nameInChart))}

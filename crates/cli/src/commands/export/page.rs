@@ -1,5 +1,6 @@
 //! `rqchart export page`: the web configurator for one chart, as a static site.
 
+mod required;
 mod site;
 
 use std::fs;
@@ -44,6 +45,7 @@ pub(super) fn run(args: &PageArgs) -> Result<Verdict, Failure> {
     };
     rqchart::Renderer::new(chart.clone()).map_err(|error| Failure::chart(path, &error))?;
     package::check::warn(&chart);
+    required::advise(&chart);
     let archive = archive::pack(&chart);
     chart::unpack(path, &archive)?; // it may be too large
     let dir = &args.destination;
