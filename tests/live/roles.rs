@@ -155,7 +155,7 @@ pub fn autoscaler_and_claim(release: &Release) -> Outcome {
     release.expect(APPLY, 0, &["Nothing is different"])?;
 
     set_objects(release, &[with_claim("media"), autoscaler].concat())?;
-    release.expect(PLAN, 3, &["[claim-abandoned] Deployment/web"])?;
+    release.expect(PLAN, 4, &["[claim-abandoned] Deployment/web", "[volume-pruned] PersistentVolumeClaim/uploads"])?;
     for command in [APPLY, "rqchart rollback rqdb --yes"] {
         release.expect(command, 0, &["[claim-abandoned]"])?;
     }

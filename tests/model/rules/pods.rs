@@ -232,6 +232,7 @@ pub(super) fn cases() -> Vec<Case> {
             vec!["warning hard-anti-affinity /antiAffinity/zone", "warning hard-anti-affinity /antiAffinity/host"],
         ),
         (json!({ "antiAffinity": { "host": "hard" }, "affinity": {} }), vec![]),
+        (json!({ "readers": { "replicas": 1, "antiAffinity": { "host": "hard", "zone": "hard" } } }), vec![]),
         (json!({ "tolerations": [{}] }), vec!["error invalid-value /tolerations/0/operator"]),
         (
             json!({ "tolerations": [{ "key": "a", "operator": "Exists", "value": "b", "tolerationSeconds": 3 }] }),

@@ -24,7 +24,8 @@ metadata: {name: web, labels: {app: web}}
 
 fn objects(workdir: &Workdir, flags: &str) -> Vec<Value> {
     let run = workdir.run(&format!("rqchart template rqdb -n prod -o json {flags}"));
-    let mut items = serde_json::from_str::<Value>(run.success()).unwrap()["items"].as_array().unwrap().clone();
+    let list: Value = serde_json::from_str(run.success()).expect("JSON");
+    let mut items = list["items"].as_array().expect("a list").clone();
     items.retain(|item| item["metadata"]["labels"]["rqchart/application-of"] == "rqdb");
     items
 }

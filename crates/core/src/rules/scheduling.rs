@@ -9,17 +9,24 @@ use crate::topology::{PodSet, Topology};
 const HOSTNAME: &str = "kubernetes.io/hostname";
 
 pub(super) fn own_nodes(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    for set in topology.sets().filter(|set| set.pod.scheduling.required.contains(&HOSTNAME)) {
+    for set in sets_of_several_pods(topology).filter(|set| set.pod.scheduling.required.contains(&HOSTNAME)) {
         let hint = "keep a spare node, so that a pod can move when its node fails";
         findings.push(pending(set, "/antiAffinity/host", "nodes").with_hint(hint));
     }
 }
 
 pub(super) fn own_zones(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    for set in topology.sets().filter(|set| set.pod.scheduling.required.iter().any(|key| *key != HOSTNAME)) {
+    for set in
+        sets_of_several_pods(topology).filter(|set| set.pod.scheduling.required.iter().any(|key| *key != HOSTNAME))
+    {
         findings
             .push(pending(set, "/antiAffinity/zone", "zones").with_hint("use soft to spread pods only where possible"));
     }
+}
+
+/// Pods only keep away from the pods of their own set, so a single pod fits on any node.
+fn sets_of_several_pods(topology: &Topology) -> impl Iterator<Item = &PodSet> {
+    topology.sets().filter(|set| set.members.len() > 1)
 }
 
 fn pending(set: &PodSet, path: &str, places: &str) -> Diagnostic {

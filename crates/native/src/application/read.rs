@@ -41,11 +41,11 @@ pub(super) fn run<'a>(application: &'a Application, target: &Target) -> Result<S
     })?;
     let templates: Vec<_> = manifests.iter().zip(&lines).map(|(it, line)| template(&it.template, *line)).collect();
     let manifests: Vec<_> = manifests.iter().map(|manifest| for_release(manifest, target)).collect();
-    let document = |(manifest, template): (&Manifest, &Option<&str>)| {
+    let document = |(manifest, template): (&Manifest, Option<&str>)| {
         let file = manifest.template.rsplit(['/', '\\']).next().unwrap_or_default();
         Document::from_template(&template_path(template.unwrap_or(file)), writer::document(&manifest.object))
     };
-    let documents: Vec<_> = manifests.iter().zip(&templates).map(document).collect();
+    let documents: Vec<_> = manifests.iter().zip(templates.iter().copied()).map(document).collect();
     // The reader of documents has lower limits, and later stages rely on it.
     objects::parse(&documents).map_err(|findings| findings.into_iter().map(Finding::from).collect::<Vec<_>>())?;
     Ok(Stream { files, manifests, lines, templates, documents })

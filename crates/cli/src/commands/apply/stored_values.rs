@@ -33,9 +33,9 @@ impl StoredValues {
 
     /// Warns of the values that the new ones leave out. Returns whether there are any.
     pub(super) fn warn_of_dropped(&self, new: &Value, has_file: bool) -> bool {
-        let warning = self.warning(new, has_file);
-        warning.iter().for_each(|warning| report::warning(warning));
-        warning.is_some()
+        let Some(warning) = self.warning(new, has_file) else { return false };
+        report::warning(&warning);
+        true
     }
 
     /// A values file is meant to be complete, so only the values of a preset count then.

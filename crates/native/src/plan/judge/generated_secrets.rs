@@ -7,6 +7,7 @@ use crate::objects::by_identity;
 use crate::objects::views::ObjectExt as _;
 use crate::plan::compare::Changes;
 use crate::plan::compare::generated::regenerated_keys;
+use crate::releases::roles::ObjectRole;
 
 pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)> {
     let mut secrets = changes.objects.iter().filter(|it| it.manifest.is_kind("Secret")).collect::<Vec<_>>();
@@ -15,7 +16,7 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
         return Vec::new();
     }
     let old = by_identity(changes.sides.objects()[0]);
-    let secrets = secrets.into_iter().filter(|it| !it.change.role.is_some_and(|role| role.is_built_in()));
+    let secrets = secrets.into_iter().filter(|it| !it.change.role.is_some_and(ObjectRole::is_built_in));
     let found = |new: &'a Manifest| {
         let mut concern = concern(old.get(&new.identity(None))?, new)?;
         if concern.kind == ConsequenceKind::GeneratedSecret && !changes.sides.options.is_direct {
