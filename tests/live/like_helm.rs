@@ -28,6 +28,7 @@ enum Fault {
     Hook(&'static str, Option<&'static str>),
 }
 
+const BROKEN_COMMAND: &str = "missing";
 const HANGS: Option<&str> = Some("sleep 45");
 
 #[derive(Debug, Clone, Copy)]
@@ -114,7 +115,7 @@ fn objects(command: Command) -> Vec<Value> {
     pod["spec"]["restartPolicy"] = "Always".into();
     pod["spec"]["terminationGracePeriodSeconds"] = 1.into();
     pod["spec"]["containers"][0]["command"] =
-        json!([if command.fault == Fault::Workload { "missing" } else { "sleep" }, "9000"]);
+        json!([if command.fault == Fault::Workload { BROKEN_COMMAND } else { "sleep" }, "9000"]);
     let spec = json!({ "replicas": 1, "selector": { "matchLabels": { "app": "web" } }, "template": pod });
     let metadata = json!({ "name": "web" });
     let mut objects = Vec::from(EVENTS.map(job));
@@ -177,6 +178,9 @@ fn compare(release: &Release, helm: &str, seed: u64) -> Outcome {
         own.push(play(release, command, &format!("rqchart {} rqdb --yes {flags}", command.verb))?);
     }
     let mut revisions = BTreeMap::<u32, String>::new();
+    // The objects of the last version that has worked, and whether Helm has gone back further.
+    let mut working = String::new();
+    let mut is_helm_behind = false;
     for (&command, (own, own_output)) in commands.iter().zip(own) {
         let argument = match command.verb {
             "rollback" => &revisions[&command.version], // its default can be a failure
@@ -191,6 +195,17 @@ fn compare(release: &Release, helm: &str, seed: u64) -> Outcome {
             revisions.insert(command.version, number.trim().to_owned());
         }
         expected.hooks.retain(|hook| is_expected(command, hook));
+        if command.flag == "--atomic" {
+            is_helm_behind = expected.objects != working;
+        } else if !matches!(command.fault, Fault::Hook("pre", _)) {
+            is_helm_behind = false;
+        }
+        if is_helm_behind {
+            expected.objects.clone_from(&working);
+        }
+        if !own.objects.contains(BROKEN_COMMAND) {
+            working.clone_from(&own.objects);
+        }
         println!("seed {seed}: {command:?}: {own:?}");
         require(own == expected && own.has_succeeded == (command.fault == Fault::None), || {
             format!("seed {seed}, {command:?}\nrqchart: {own:?}\n{own_output}\nHelm: {expected:?}\n{output}")
