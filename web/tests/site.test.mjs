@@ -236,6 +236,16 @@ test("a link and a draft open after a new version, with a note of what has chang
   await other.close();
 }, options);
 
+it("the export warns of a changed chart with an unchanged version", { skip: skipWithoutProgram }, () => {
+  const folder = temporaryFolder();
+  const run = (chart) => spawnSync(RQCHART, ["export", "page", "--chart", pack(chart), "-d", folder], { encoding: "utf8" }).stderr;
+  const changed = { ...CLOUD, "values.yaml": CLOUD["values.yaml"].replace('"1.0"', '"1.1"') };
+  run(CLOUD);
+  assert.doesNotMatch(run(CLOUD), /raise the version/);
+  assert.match(run(changed), /its version is still 1.0.0.*raise the version/s);
+  assert.doesNotMatch(run({ ...CLOUD, "Chart.yaml": CLOUD["Chart.yaml"].replace("1.0.0", "1.1.0") }), /raise the version/);
+});
+
 it("the export overwrites neither other files nor another chart's site, and names no other version", { skip: skipWithoutProgram }, () => {
   assert.throws(() => exportPage(CLOUD, root), /has no exported site, but already a file/);
   assert.throws(() => exportPage(BOOKKEEPING, join(root, "cloud")), /has the site of the chart cloud/);

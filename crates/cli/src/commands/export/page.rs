@@ -16,6 +16,7 @@ use crate::flags::ChartArgs;
 use crate::input::{chart, helmignore};
 use crate::output::{self, Changes};
 use crate::page::{self, HOSTED_CHART};
+use crate::report;
 use crate::verdict::Verdict;
 use site::{SITE_FILE, Site};
 
@@ -51,6 +52,7 @@ pub(super) fn run(args: &PageArgs) -> Result<Verdict, Failure> {
     let dir = &args.destination;
     let mut site = Site::new(&chart, address);
     if let Some(earlier) = earlier_chart(dir, &chart, &page)? {
+        warn_of_reused_version(&earlier, &chart);
         site.keep_earlier(&earlier, &fs::read_to_string(dir.join(SITE_FILE)).unwrap_or_default());
     }
     let files = site.files(&page, &chart, archive);
@@ -84,6 +86,17 @@ fn earlier_chart(dir: &Path, chart: &Chart, page: &[(&str, &[u8])]) -> Result<Op
             Some((name, _)) => in_use(format!("has no exported site, but already a file {name}")),
             None => Ok(None),
         },
+    }
+}
+
+/// The page tells charts apart by name and version, so it would take the replaced chart for the new one.
+fn warn_of_reused_version(earlier: &Chart, chart: &Chart) {
+    let version = &chart.info().version;
+    if earlier.info().version == *version && archive::pack(earlier) != archive::pack(chart) {
+        report::warning(&format!(
+            "the chart has changed, but its version is still {version}, so the page's plans will miss this \
+             change. If the earlier site was published, raise the version in Chart.yaml, and export again"
+        ));
     }
 }
 
