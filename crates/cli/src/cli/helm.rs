@@ -40,11 +40,16 @@ pub(super) fn translate(
 ) -> Result<Vec<OsString>, Failure> {
     let mut rest: VecDeque<_> = arguments.collect();
     let mut done: Vec<_> = rest.pop_front().into_iter().collect();
-    if rest.front().is_some_and(|first| first == "help") {
+    let is_help = rest.front().is_some_and(|first| first == "help");
+    if is_help {
         rest.pop_front();
-        rest.push_back("--help".into());
     }
     let (path, next_word) = take_subcommands(program, &mut rest);
+    if is_help {
+        // Flags don't change the help. An unknown command stays, so that clap reports it.
+        rest.retain(|word| *word == *next_word && !next_word.starts_with('-'));
+        rest.push_back("--help".into());
+    }
     done.extend(path.iter().map(|command| command.get_name().into()));
     let (command, name) = (path.last().copied().unwrap_or(program), path.first().map_or("", |it| it.get_name()));
     if let Some(advice) = table::find_command(name, &next_word).filter(|_| command.has_subcommands()) {
@@ -262,6 +267,8 @@ mod tests {
             ),
             ("get -n list values", "get values -n list"),
             ("ls -aAq", "list -A -q"),
+            ("help -n db get values --debug", "get values --help"),
+            ("help --kube-context a aply", "aply --help"),
             ("apply a --dry-run=server --create-namespace=false --force=false", "apply a --dry-run"),
             ("upgrade a --server-side auto --history-max 10 -ndb", "upgrade a -ndb"),
             ("shell -c --version -- --wait", "shell -c --version -- --wait"),
