@@ -195,7 +195,7 @@ fn compare(release: &Release, helm: &str, seed: u64) -> Outcome {
             revisions.insert(command.version, number.trim().to_owned());
         }
         expected.hooks.retain(|hook| is_expected(command, hook));
-        if command.flag == "--atomic" {
+        if command.flag == "--atomic" && !expected.has_succeeded {
             is_helm_behind = expected.objects != working;
         } else if !matches!(command.fault, Fault::Hook("pre", _)) {
             is_helm_behind = false;
