@@ -116,7 +116,10 @@ pub(super) fn steps_of_a_plan(stage: &mut Stage) -> Outcome {
     };
     let (count, back_up, load) = (command(" >rqdb.sqlite.rows")?, command(" >rqdb.sqlite.part")?, command(".restore")?);
     let fits = command(r#"<rqdb.sqlite)" -le "#)?;
-    let limit: u64 = fits.rsplit(' ').next().unwrap_or_default().parse().map_err(Failure::new)?;
+    let limit: u64 = fits
+        .split(' ')
+        .find_map(|word| word.parse().ok())
+        .ok_or_else(|| Failure::new(format!("{fits} has no limit")))?;
     let expected = if u64::from(bulk::megabytes()) * 1_024_000 > limit { "too large" } else { "restored successfully" };
     // All of it runs in the pod, without the parts that need sqlite3.
     let kubectl = r#"kubectl() { while [ "$1" != -- ]; do shift; done; shift; "$@"; }"#;
