@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use rqchart::chart::ChartReference;
-use rqchart::{Chart, archive};
+use rqchart::{Chart, archive, link};
 
 use crate::commands::package;
 use crate::failure::Failure;
@@ -52,7 +52,7 @@ pub(super) fn run(args: &PageArgs) -> Result<Verdict, Failure> {
     let dir = &args.destination;
     let mut site = Site::new(&chart, address);
     if let Some(earlier) = earlier_chart(dir, &chart, &page)? {
-        warn_of_reused_version(&earlier, &chart);
+        warn_of_reused_version(&earlier, &chart, &archive);
         site.keep_earlier(&earlier, &fs::read_to_string(dir.join(SITE_FILE)).unwrap_or_default());
     }
     let files = site.files(&page, &chart, archive);
@@ -90,9 +90,9 @@ fn earlier_chart(dir: &Path, chart: &Chart, page: &[(&str, &[u8])]) -> Result<Op
 }
 
 /// The page tells charts apart by name and version, so it would take the replaced chart for the new one.
-fn warn_of_reused_version(earlier: &Chart, chart: &Chart) {
-    let version = &chart.info().version;
-    if earlier.info().version == *version && archive::pack(earlier) != archive::pack(chart) {
+fn warn_of_reused_version(earlier: &Chart, chart: &Chart, packed: &[u8]) {
+    if link::chart_id(earlier) == link::chart_id(chart) && archive::pack(earlier) != packed {
+        let version = &chart.info().version;
         report::warning(&format!(
             "the chart has changed, but its version is still {version}, so the page's plans will miss this \
              change. If the earlier site was published, raise the version in Chart.yaml, and export again"
