@@ -15,7 +15,7 @@ use crate::person::{Person, block_on, chart, folder, namespace};
 use crate::recording::{self, Recording, States};
 use crate::server::Server;
 
-const RECORDINGS: [&str; 3] = ["e726374", "3d69d9f", "70acdab"];
+const RECORDINGS: [&str; 4] = ["e726374", "3d69d9f", "70acdab", "3d7f754"];
 
 static RECORDED: LazyLock<[(&str, Recording); RECORDINGS.len()]> =
     LazyLock::new(|| RECORDINGS.map(|commit| (commit, Recording::read(&std::fs::read(path(commit)).unwrap()))));
