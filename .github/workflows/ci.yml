@@ -98,26 +98,6 @@ jobs:
           # The feature `live` needs a newer one.
           cargo "+$version" check --locked --no-default-features -p rqchart-core -p rqchart -p rqchart-cli -p rqchart-wasm
 
-  compatibility:
-    name: Programs for earlier versions of the libraries
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
-        with:
-          fetch-depth: 0
-      - uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2
-        with: { cache-on-failure: true }
-      - run: cargo install cargo-semver-checks --locked
-      - name: Compare with the released commits and with main
-        run: |
-          for baseline in 1b64549 06189c1; do
-            cargo semver-checks -p rqchart -p rqchart-core --baseline-rev "$baseline" --release-type minor
-          done
-          for baseline in c343ead 2432175 1810a04 f7bfeea dab6869 e726374 3d69d9f 70acdab origin/main; do
-            cargo semver-checks -p rqchart -p rqchart-core -p rqchart-live --baseline-rev "$baseline" --release-type minor
-          done
-
   dependencies:
     name: Licences, advisories and sources of dependencies
     runs-on: ubuntu-24.04

@@ -57,8 +57,7 @@ fn shellcheck_finds_nothing() {
     let Some(shellcheck) = or_skip(programs::find("SHELLCHECK", "shellcheck")) else { return };
     let scripts = fs::read_dir(root().join("integrations")).unwrap().map(|entry| entry.unwrap().path());
     let scripts = scripts.filter(|path| path.extension().is_some_and(|end| end == "sh"));
-    let in_tests = ["tests/kubernetes/kind.sh", "tests/api/rustdoc.sh"].map(|script| root().join(script));
-    let output = Command::new(shellcheck).args(scripts).args(in_tests).output().unwrap();
+    let output = Command::new(shellcheck).args(scripts).arg(root().join("tests/kubernetes/kind.sh")).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
 }
 

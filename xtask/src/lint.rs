@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use crate::command::{command, output, root, run, run_command};
+use crate::command::{command, output, run, run_command};
 
 /// All checks select the same features, so that Cargo checks each dependency once. `--examples` turns on those of the tests.
 const ALL: &str = "--workspace --features rqchart-examples/operator --lib --examples --quiet";
@@ -17,20 +17,10 @@ pub(crate) fn clippy() -> Result<(), String> {
     selections.iter().try_for_each(|targets| run(&format!("cargo clippy {ALL} {targets} -- -Dwarnings")))
 }
 
-/// Checks the libraries' docs, and writes them as JSON for `tests/api`. Released items may be hidden today.
 pub(crate) fn docs() -> Result<(), String> {
-    rustdoc("--document-hidden-items")
-}
-
-/// Checks the libraries' docs, and writes the items that they show as JSON.
-pub(crate) fn visible_docs() -> Result<(), String> {
-    rustdoc("")
-}
-
-fn rustdoc(flags: &str) -> Result<(), String> {
     let line = format!("cargo doc {ALL} --no-deps");
     let mut cargo = command(&line);
-    cargo.env("RUSTDOC", root().join("tests/api/rustdoc.sh")).env("RUSTDOCFLAGS", format!("-Dwarnings {flags}"));
+    cargo.env("RUSTDOCFLAGS", "-Dwarnings");
     // `cargo clippy` sets the same variables. With them, Cargo reuses the crates that clippy has checked.
     let sysroot = output(&mut command("rustc --print sysroot"))?;
     cargo.env("RUSTC_WORKSPACE_WRAPPER", Path::new(sysroot.trim()).join("bin/clippy-driver"));

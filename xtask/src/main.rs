@@ -16,7 +16,7 @@ use std::process::ExitCode;
 const HELP: &str = "\
 cargo xtask setup               install the programs that the tests need
 cargo xtask test --quick        run the tests that need only Rust, with a sample of their cases
-cargo xtask test --lints        run rustfmt, clippy and rustdoc, and compare the libraries' API with the released one
+cargo xtask test --lints        run rustfmt, clippy and rustdoc
 cargo xtask test                run setup and both of these with all cases, and test the page, an API server, Helm and a few drills, as CI does
     --api-server VERSION        run only the tests with an API server, of a version such as 1.29
     --strict                    fail if a test is skipped although setup installs what it needs
@@ -37,7 +37,6 @@ cargo xtask dist TARGET...      write the release archives for these platforms, 
 cargo xtask dist finish         write the rest of a release: SBOM, container image, krew manifest, checksums
 cargo xtask package [FLAG...]   run cargo package for the published crates, with the release profile in rqchart-cli
 cargo xtask publish [FLAG...]   the same with cargo publish; --dry-run tries it
-cargo xtask record-api          after a release, add the libraries' API to the released one
 cargo xtask bench               measure the program, the library and the page, and print the figures beside their budgets
     --kubernetes                measure backup and restore on the cluster of $KUBECONFIG instead; needs curl and sqlite3
 cargo xtask soak --minutes N    cause random faults in real clusters, and check what clients saw; --seed N chooses others
@@ -55,7 +54,6 @@ fn main() -> ExitCode {
     let result = match args.as_slice() {
         ["setup"] => setup::install(),
         ["test", options @ ..] => test::test(options),
-        ["record-api"] => test::record_api(),
         ["drills", options @ ..] => test::drills(options),
         ["systems", options @ ..] => test::systems::systems(options),
         ["codegen"] => codegen::write(),

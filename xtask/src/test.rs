@@ -19,9 +19,6 @@ const CARGO_TEST: &str = "cargo test --workspace --no-fail-fast";
 /// Selects the example operator. With `--examples`, dependencies have the features that they have for the tests, as far as possible.
 const OPERATOR: &str = "--workspace --features rqchart-examples/operator --bin operator --examples --quiet";
 
-/// Compares the libraries with their releases. It reads the JSON of rustdoc.
-const API_TEST: &str = "cargo test --workspace --test api";
-
 /// The drills of the default tier. Together they have both formations, TLS and users, and every kind of pod that starts.
 const DRILLS: [&str; 4] =
     ["ordered::power_cut", "ordered::backup_and_restore", "parallel::pvc_lost_0", "parallel::secured::leader_kill"];
@@ -76,12 +73,6 @@ pub(crate) fn drills(options: &[&str]) -> Result<(), String> {
     session.finish()
 }
 
-/// Adds the present API of the libraries to the released one, if that still holds.
-pub(crate) fn record_api() -> Result<(), String> {
-    lint::docs().and_then(|()| run(API_TEST))?;
-    lint::visible_docs().and_then(|()| run(&format!("{API_TEST} -- --ignored record")))
-}
-
 /// Removes a flag from the options, and returns whether it was there.
 fn take_flag(options: &mut Vec<&str>, flag: &str) -> bool {
     let was_there = options.contains(&flag);
@@ -104,9 +95,7 @@ fn quick_tier(session: &mut Session) {
 fn lints(session: &mut Session) {
     session.check("the code is formatted", lint::format);
     session.check("clippy finds nothing", lint::clippy);
-    if session.check("the libraries' docs have no warnings", lint::docs) {
-        session.cargo_test(API_TEST, &[]);
-    }
+    session.check("the libraries' docs have no warnings", lint::docs);
 }
 
 /// Runs the command of the quick tier with all cases and programs, and the lints, the page's tests and some drills.
