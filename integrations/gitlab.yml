@@ -2,8 +2,6 @@
 #
 # Set the variables in your own .gitlab-ci.yml. For comments, add a CI/CD variable RQCHART_TOKEN with a project access token
 # (role Reporter, scope api), and don't protect it. Without it, the plan is an artifact of its job.
-#
-# This file also runs with the scripts of an older RQCHART_REF, so it uses only scripts and arguments that all versions have.
 
 variables:
   RQCHART_REPOSITORY: https://github.com/rqchart/rqchart # or a mirror
@@ -38,9 +36,10 @@ variables:
         /tmp/rqchart/integrations/install.sh /usr/local/bin || exit
         rm -rf .rqchart-cache && mkdir .rqchart-cache && cp /usr/local/bin/rqchart "$cached"
       fi
+    # RQCHART_REF or the image can be older than this file. Without `review`, a job could miss a dangerous change and pass.
     - |
-      if [ -n "${RQCHART_FAIL_ON#never}$RQCHART_FLEET" ] && ! grep -q RQCHART_FAIL_ON /tmp/rqchart/integrations/plan.sh; then
-        echo "error: rqchart $RQCHART_REF ignores RQCHART_FAIL_ON and RQCHART_FLEET: set RQCHART_REF to a newer version" >&2
+      if ! grep -q 'rqchart review' /tmp/rqchart/integrations/plan.sh || ! /usr/local/bin/rqchart review --help > /dev/null; then
+        echo "error: this rqchart is too old for these jobs: use a newer RQCHART_REF than $RQCHART_REF, or a newer image if yours contains rqchart" >&2
         exit 1
       fi
 

@@ -25,15 +25,9 @@ echo no-plan > "$results/verdict"
 echo '**There is no plan**, because rqchart could not compare the commits. The log of this job says why.' > "$results/comment.md"
 
 if rqchart --version > /dev/null && ! rqchart review --help > /dev/null 2>&1; then
-    git cat-file -e "$commit^{commit}"
-    {
-        printf '**This plan can miss changes.** The installed rqchart is too old to compare all releases, so upgrade it.\n\n'
-        "$(dirname "$0")/plan-changed-files.sh" "$commit" "$@"
-    } > "$results/plan.md"
-    awk '{ size += length($0) + 1 } size > 60000 { print "\n…"; exit } { print }' "$results/plan.md" > "$results/comment.md"
-    cat "$results/plan.md"
-    if [ "$fail_on" = never ]; then exit; fi
-    echo "error: the installed rqchart has no verdict to fail on: upgrade it to a version with \`rqchart review\`" >&2
+    reason='the installed rqchart is too old for this job. Install a version that has the command "rqchart review".'
+    echo "**There is no plan**, because $reason" | tee "$results/comment.md"
+    echo "error: $reason" >&2
     exit 1
 fi
 

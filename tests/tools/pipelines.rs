@@ -194,11 +194,7 @@ fn plan_on_both(change: &str, fail_on: &str, arguments: &str) -> (bool, String) 
     assert_eq!(read(&folder, "requests").matches(" POST ").count(), 2);
     let verdict = read(&folder, "output").trim().strip_prefix("verdict=").unwrap().to_owned();
     for comment in ["summary", "rqchart-comment.md", "work/rqchart-plan.md"].map(|file| read(&folder, file)) {
-        assert_eq!(
-            comment.contains("no plan") || comment.contains("can miss changes"),
-            verdict == "no-plan",
-            "{comment}"
-        );
+        assert_eq!(comment.contains("no plan"), verdict == "no-plan", "{comment}");
     }
     (github.success(), verdict)
 }
@@ -268,18 +264,16 @@ fn gitlab_says_why_there_is_no_comment() {
 }
 
 #[test]
-fn an_older_rqchart_fails_only_a_job_that_wants_a_verdict() {
-    let older = format!(
-        "printf '#!/bin/sh\\n[ $1 != review ] || exit 2; exec {}/rqchart \"$@\"' > ../bin/rqchart; chmod +x ../bin/rqchart",
-        programs::rqchart_folder().display()
-    );
-    for (fail_on, passes) in [("never", true), ("dangerous", false)] {
-        assert_eq!(plan_on_both(&older, fail_on, ""), (passes, "no-plan".to_owned()));
+fn an_rqchart_without_review_fails_the_job() {
+    let older = "printf '#!/bin/sh\\n[ $1 != review ]' > ../bin/rqchart; chmod +x ../bin/rqchart";
+    for fail_on in ["never", "dangerous"] {
+        assert_eq!(plan_on_both(older, fail_on, ""), (false, "no-plan".to_owned()));
     }
     let folder = pull_request();
-    shell(&folder.path().join("work"), &older);
-    run_step_in(&folder, "github-plan.sh", &[]);
-    assert!(read(&folder, "summary").contains("### `clusters/shop.yaml`\n\n### Plan: dangerous"));
+    shell(&folder.path().join("work"), older);
+    let output = run_step_in(&folder, "github-plan.sh", &[]);
+    assert!(String::from_utf8_lossy(&output.stderr).contains("error: the installed rqchart is too old"));
+    assert!(read(&folder, "summary").contains("the installed rqchart is too old"));
 }
 
 #[test]
@@ -335,22 +329,23 @@ fn gitlab_builds_each_commit_once() {
     let script = script.replace("/tmp/rqchart", "../job/clone").replace("/usr/local/bin", "../job/bin");
     // Each job gets a new machine, and only the cache stays in `work`.
     let script = format!("rm -rf ../job; mkdir -p ../job/bin\n{script}\ntest -x ../job/bin/rqchart");
-    let run_job = |change: &str, fail_on: &str| {
+    let run_job = |change: &str| {
         shell(folder.path(), change);
         let mut job = Command::new("bash");
         job.args(["-ec", &script]).current_dir(folder.path().join("work"));
         job.env("PATH", format!("{}/bin:{}", folder.path().display(), std::env::var("PATH").unwrap()));
-        job.envs([("RQCHART_REPOSITORY", "../source"), ("RQCHART_REF", "main"), ("RQCHART_FAIL_ON", fail_on)]);
+        job.envs([("RQCHART_REPOSITORY", "../source"), ("RQCHART_REF", "main")]);
         let output = job.output().unwrap();
         let says_so = String::from_utf8_lossy(&output.stderr).contains("so cargo builds it");
         (output.status.success(), says_so, read(&folder, "builds").lines().count())
     };
-    assert_eq!(run_job("true", "never"), (true, true, 1));
-    assert_eq!(run_job("true", "dangerous"), (true, false, 1));
-    assert_eq!(run_job("chmod -x work/.rqchart-cache/*", "never"), (true, true, 2), "a program that doesn't run");
-    let older = "cd source; echo > integrations/plan.sh; git commit -q -a -m b";
-    assert_eq!(run_job(older, "never"), (true, true, 3));
-    assert_eq!(run_job("true", "dangerous"), (false, false, 3), "these scripts would ignore the variable");
+    assert_eq!(run_job("true"), (true, true, 1));
+    assert_eq!(run_job("true"), (true, false, 1));
+    assert_eq!(run_job("chmod -x work/.rqchart-cache/*"), (true, true, 2), "a program that doesn't run");
+    let older_program = "echo '[ $1 != review ]' | tee -a work/.rqchart-cache/*";
+    assert_eq!(run_job(older_program), (false, false, 2), "a program without `review`");
+    let older_scripts = "cd source; echo > integrations/plan.sh; git commit -q -a -m b";
+    assert_eq!(run_job(older_scripts), (false, true, 3), "scripts without `review`");
     assert_eq!(fs::read_dir(folder.path().join("work/.rqchart-cache")).unwrap().count(), 1);
 }
 
