@@ -14,7 +14,7 @@ use std::process::ExitCode;
 use std::sync::Mutex;
 use std::{env, fs, iter, thread};
 
-use rqchart_core::plan::{Source, Sources, Verdict};
+use rqchart_core::plan::{PlanVerdict, Source, Sources};
 use rqchart_tests::drill::{Failure, Outcome, kubernetes};
 use rqchart_tests::workload::program::Program;
 use rqchart_tests::{programs, skip};
@@ -159,5 +159,5 @@ fn prepare(options: &Options) -> Outcome<Option<PathBuf>> {
 /// Whether the first change of a pair is safe, for a plan that doesn't look at a cluster.
 fn is_safe(pair: &Pair) -> bool {
     let sources = Sources { old: Source::Unknown, new: Source::Unknown };
-    rqchart::plan::plan(&pair.base.manifests(), &pair.changed.manifests(), &sources).verdict == Verdict::Safe
+    rqchart::plan::plan(&pair.base.manifests(), &pair.changed.manifests(), &sources).verdict == PlanVerdict::Safe
 }

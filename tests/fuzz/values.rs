@@ -23,10 +23,10 @@ fn pointers(value: &Value, path: String) -> Vec<String> {
 /// Values that were read can be written, and two readers get them back.
 pub(crate) fn yaml(bytes: &[u8], _: [&str; 4]) {
     let merged = values::file("f", bytes);
-    if merged.diagnostics().is_empty() {
+    if merged.findings().is_empty() {
         let text = yaml_document(merged.values());
         let again = read(&text);
-        assert_eq!((again.values(), again.diagnostics()), (merged.values(), &[][..]));
+        assert_eq!((again.values(), again.findings()), (merged.values(), &[][..]));
         assert_eq!(serde_yaml::from_str::<Value>(&text).ok().as_ref(), Some(merged.values()));
     }
 }
@@ -38,7 +38,7 @@ pub(crate) fn set(_: &[u8], [first, second, ..]: [&str; 4]) {
     for flag in [Layer::Set(second), Layer::SetJson(second), Layer::SetString(second), Layer::SetLiteral(second), file]
     {
         let merged = values::merge(&[Layer::Set(first), flag]);
-        if merged.diagnostics().is_empty() {
+        if merged.findings().is_empty() {
             for path in pointers(merged.values(), String::new()) {
                 assert!(path.is_empty() || merged.locate(&path).is_some(), "{path}");
             }
@@ -52,7 +52,7 @@ pub(crate) fn edit(_: &[u8], [text, path, value, from]: [&str; 4]) {
     let edited = values::edit(text, path, value.as_ref());
     let moved = values::move_then("f", text, path, from, |text, _| text.to_owned());
     for new in edited.iter().chain(&moved) {
-        assert!(read(new).diagnostics().len() <= read(text).diagnostics().len());
+        assert!(read(new).findings().len() <= read(text).findings().len());
     }
 }
 
@@ -89,6 +89,6 @@ pub(crate) fn render(_: &[u8], [text, ..]: [&str; 4]) {
 /// Converted values of the official chart can be read.
 pub(crate) fn import(_: &[u8], [text, ..]: [&str; 4]) {
     if let Ok(imported) = helm::convert(&read(text)) {
-        assert_eq!(read(&imported.values("rqchart import")).diagnostics(), []);
+        assert_eq!(read(&imported.values("rqchart import")).findings(), []);
     }
 }

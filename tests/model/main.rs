@@ -1,7 +1,6 @@
 //! Tests the public items of `rqchart-core`: `cargo test --workspace --test model [FILTER]`.
 
 mod from_schema;
-mod frozen;
 mod rules;
 mod schema_and_serde;
 mod simulate;

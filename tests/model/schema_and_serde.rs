@@ -90,21 +90,6 @@ proptest! {
     }
 
     #[test]
-    #[expect(deprecated)]
-    fn frozen_types_keep_all_settings_or_refuse_them(json in valid(&SCHEMA)) {
-        let latest = schema::read(&json).unwrap();
-        let (Ok(first), Ok(second)) = (schema::validate(&json), schema::parse(&json)) else {
-            prop_assert!(schema::validate(&json).is_err_and(|findings| !findings.is_empty()));
-            prop_assert!(serde_json::from_value::<rqchart_core::values::Values>(latest.to_json()).is_err());
-            return Ok(());
-        };
-        prop_assert_eq!(json!(first), json!(latest));
-        prop_assert_eq!(&serde_json::from_value::<rqchart_core::values::Values>(latest.to_json()).unwrap(), &first);
-        prop_assert_eq!(&second, &first.into());
-        prop_assert_eq!(latest, second.into());
-    }
-
-    #[test]
     fn schema_and_types_agree_on_mutated_values(
         mut json in valid(&SCHEMA),
         mutations in prop::collection::vec(mutation(), 1..4),

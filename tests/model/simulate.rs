@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::schema;
 use rqchart_core::simulate::{
-    Action, Behaviour, EmptyDisks, Ends, Founding, Readiness, Scenario, Simulator, Step, Trace, Verdict, builtin,
-    check, permanent_faults, read,
+    Action, Behaviour, EmptyDisks, Ends, Founding, Readiness, Scenario, ScenarioStep, Simulator, Trace, Verdict,
+    builtin, check, permanent_faults, read,
 };
 use rqchart_core::topology::Topology;
 use rqchart_tests::version;
@@ -171,9 +171,9 @@ fn a_member_that_is_removed_too_early_is_missing_for_the_quorum() {
         "two-power-cuts",
         "",
         vec![
-            Step::new(0, Action::PowerCut, ["follower"]).lasting(40),
-            Step::new(20, Action::LoseDisk, ["other"]),
-            Step::new(20, Action::PowerCut, ["other"]).lasting(600),
+            ScenarioStep::new(0, Action::PowerCut, ["follower"]).lasting(40),
+            ScenarioStep::new(20, Action::LoseDisk, ["other"]),
+            ScenarioStep::new(20, Action::PowerCut, ["other"]).lasting(600),
         ],
     );
     let play = |grace: &str| Simulator::of(&topology(&json!({ "membership": { "grace": grace } }))).play(&scenario, 1);
@@ -238,7 +238,7 @@ fn lost_readers_recover_without_an_outage() {
     for (action, pod) in
         [(Action::LoseDisk, "rqdb-readers-0"), (Action::PowerCut, "rqdb-readers-1"), (Action::Kill, "rqdb-readers-0")]
     {
-        let step = Step::new(0, action, [pod]);
+        let step = ScenarioStep::new(0, action, [pod]);
         let step = if action == Action::PowerCut { step.lasting(150) } else { step };
         let trace = Simulator::of(&topology).play(&Scenario::new("reader", "", vec![step]).with_outage_at_most(1), 1);
         assert_eq!(trace.verdict, Verdict::Held, "{}", describe(&trace));
@@ -248,16 +248,16 @@ fn lost_readers_recover_without_an_outage() {
 }
 
 /// All voters lose their disks at once.
-fn voters_lost(more: Vec<Step>) -> Scenario {
-    let lost = Step::new(5, Action::LoseDisk, ["rqdb-0", "rqdb-1", "rqdb-2"]);
-    let steps = [Step::to_all(0, Action::PowerCut).lasting(10), lost].into_iter().chain(more);
+fn voters_lost(more: Vec<ScenarioStep>) -> Scenario {
+    let lost = ScenarioStep::new(5, Action::LoseDisk, ["rqdb-0", "rqdb-1", "rqdb-2"]);
+    let steps = [ScenarioStep::to_all(0, Action::PowerCut).lasting(10), lost].into_iter().chain(more);
     Scenario::new("voters-lost", "", steps.collect()).ending(Ends::Waiting)
 }
 
 #[test]
 fn no_new_cluster_is_created_while_a_silent_reader_has_the_last_copy() {
     let topology = topology(&json!({ "readers": { "replicas": 1 } }));
-    let silent = Step::new(60, Action::Freeze, ["rqdb-readers-0"]).lasting(4);
+    let silent = ScenarioStep::new(60, Action::Freeze, ["rqdb-readers-0"]).lasting(4);
     let trace = Simulator::of(&topology).play(&voters_lost(vec![silent]), 1);
     assert_eq!(trace.foundings, 1, "{}", describe(&trace));
 }
@@ -271,11 +271,11 @@ fn at_most_a_hundred_pods_are_simulated() {
 }
 
 /// A step from `at` on that lasts for `time`, in seconds.
-fn lasting(at: u32, action: Action, which: &[&str], time: u32) -> Step {
-    Step::new(at, action, which.iter().copied()).lasting(time)
+fn lasting(at: u32, action: Action, which: &[&str], time: u32) -> ScenarioStep {
+    ScenarioStep::new(at, action, which.iter().copied()).lasting(time)
 }
 
-fn play(values: &Value, steps: Vec<Step>) -> Trace {
+fn play(values: &Value, steps: Vec<ScenarioStep>) -> Trace {
     Simulator::of(&topology(values)).play(&Scenario::new("mine", "", steps).ending(Ends::Either), 1)
 }
 
@@ -331,7 +331,7 @@ fn a_frozen_pod_stays_frozen_until_the_last_step_ends() {
 fn a_new_process_is_not_frozen_by_an_earlier_step() {
     let steps = vec![
         lasting(1, Action::Freeze, &["rqdb-2"], 600),
-        Step::new(10, Action::Kill, ["rqdb-2"]),
+        ScenarioStep::new(10, Action::Kill, ["rqdb-2"]),
         lasting(30, Action::Freeze, &["rqdb-2"], 5),
     ];
     let trace = play(&json!({}), steps);
@@ -342,7 +342,7 @@ fn a_new_process_is_not_frozen_by_an_earlier_step() {
 fn of_two_pods_that_stop_together_either_may_lead_afterwards() {
     // The pod that stops last gets the lead. The other one lacks an entry, so it can't win an election.
     let values = json!({ "formation": "parallel", "replicas": 2 });
-    let both = Scenario::new("mine", "", vec![Step::new(1, Action::Restart, ["rqdb-0", "rqdb-1"])]);
+    let both = Scenario::new("mine", "", vec![ScenarioStep::new(1, Action::Restart, ["rqdb-0", "rqdb-1"])]);
     let simulator = Simulator::of(&topology(&values));
     let leads = |seed| simulator.play(&both, seed).states.last().and_then(|state| state.leader.clone());
     let leaders: BTreeSet<_> = (1..17).filter_map(leads).collect();
@@ -363,7 +363,7 @@ fn writes_resume_when_the_last_quiet_step_ends() {
 fn restore_ends_faults_with_and_without_a_duration() {
     for action in [Action::Freeze, Action::CutOff, Action::PowerCut, Action::Drain] {
         let values = json!({ "livenessProbe": null });
-        let steps = vec![Step::new(1, action, ["rqdb-2"]), lasting(2, action, &["rqdb-2"], 5)];
+        let steps = vec![ScenarioStep::new(1, action, ["rqdb-2"]), lasting(2, action, &["rqdb-2"], 5)];
         let trace = play(&values, steps.clone());
         assert_eq!(ends(&trace, action), [], "{}", describe(&trace));
         assert_eq!(
@@ -374,7 +374,7 @@ fn restore_ends_faults_with_and_without_a_duration() {
         );
         let more = [
             lasting(5, action, &["rqdb-2"], 600),
-            Step::new(10, Action::Restore, ["rqdb-2"]),
+            ScenarioStep::new(10, Action::Restore, ["rqdb-2"]),
             lasting(40, action, &["rqdb-2"], 5),
         ];
         let trace = play(&values, steps.into_iter().chain(more).collect());
@@ -401,8 +401,8 @@ fn a_network_cut_within_another_one_connects_no_pods() {
 
 #[test]
 fn a_thousand_network_cuts_can_be_played() {
-    let cuts = (0..1000).map(|index| Step::new(index / 10, Action::CutOff, [format!("rqdb-{}", index % 5)]));
-    let trace = play(&json!({ "replicas": 5 }), cuts.chain([Step::to_all(200, Action::Restore)]).collect());
+    let cuts = (0..1000).map(|index| ScenarioStep::new(index / 10, Action::CutOff, [format!("rqdb-{}", index % 5)]));
+    let trace = play(&json!({ "replicas": 5 }), cuts.chain([ScenarioStep::to_all(200, Action::Restore)]).collect());
     assert!(trace.pods.iter().all(|pod| pod.ready && pod.leader.is_some()), "{}", describe(&trace));
 }
 
@@ -412,7 +412,7 @@ fn a_quorum_is_a_majority_of_the_present_voters() {
         Simulator::of(&topology(&values)).play(&Scenario::new("mine", "", steps).keeping_quorum(), 1)
     };
     let fewer = |upgrade| {
-        let steps = vec![Step::scale(0, 3), Step::to_all(upgrade, Action::Upgrade)];
+        let steps = vec![ScenarioStep::scale(0, 3), ScenarioStep::to_all(upgrade, Action::Upgrade)];
         play(json!({ "replicas": 5, "formation": "parallel" }), steps)
     };
     // Until membership.grace is over, the two deleted pods count as voters.
@@ -423,24 +423,25 @@ fn a_quorum_is_a_majority_of_the_present_voters() {
     );
     assert!(fewer(20).longest_outage > 1000);
     let cut = lasting(300, Action::PowerCut, &["rqdb-2", "rqdb-3", "rqdb-4"], 60);
-    let more = play(json!({}), vec![Step::scale(0, 5), cut.clone()]);
+    let more = play(json!({}), vec![ScenarioStep::scale(0, 5), cut.clone()]);
     let same = play(json!({ "replicas": 5 }), vec![cut]);
     for trace in [more, same] {
         assert_eq!(trace.verdict, Verdict::Interrupted, "{}", describe(&trace));
         assert_eq!(trace.cause.as_deref(), Some("only 2 of 5 voters were Ready for a time, but a quorum needs 3"));
     }
     // In an ordered formation, each new pod is Ready before the next one gets a vote.
-    let grown = play(json!({ "maxVoters": 7, "formation": "ordered" }), vec![Step::scale(0, 7)]);
+    let grown = play(json!({ "maxVoters": 7, "formation": "ordered" }), vec![ScenarioStep::scale(0, 7)]);
     assert_eq!(grown.verdict, Verdict::Held, "{}", describe(&grown));
 }
 
 #[test]
 fn the_reader_pool_has_its_own_limit_of_pods() {
-    let scale = |which: &str, replicas: u32| Step { which: vec![which.to_owned()], ..Step::scale(1, replicas) };
+    let scale =
+        |which: &str, replicas: u32| ScenarioStep { which: vec![which.to_owned()], ..ScenarioStep::scale(1, replicas) };
     let simulator = |replicas: u32, readers: u32| {
         Simulator::of(&topology(&json!({ "replicas": replicas, "readers": { "replicas": readers } })))
     };
-    let findings = |simulator: &Simulator, steps: &[Step]| {
+    let findings = |simulator: &Simulator, steps: &[ScenarioStep]| {
         let findings = check(&Scenario::new("mine", "", steps.to_vec()), simulator);
         findings.into_iter().map(|finding| finding.message).collect::<Vec<_>>()
     };
@@ -461,7 +462,7 @@ fn the_reader_pool_has_its_own_limit_of_pods() {
         assert_eq!(findings(&few, &[scale(which, replicas)]), Vec::from_iter(message), "{which} {replicas}");
     }
     // Both StatefulSets may be scaled at the same time. A hundred voters leave no room for readers.
-    assert!(findings(&few, &[Step::scale(1, 5), scale("rqdb-readers", 4)]).is_empty());
+    assert!(findings(&few, &[ScenarioStep::scale(1, 5), scale("rqdb-readers", 4)]).is_empty());
     assert_eq!(findings(&few, &[scale("rqdb-readers-0", 5), scale("rqdb-readers", 4)]).len(), 1);
     let full = simulator(100, 2);
     assert_eq!(findings(&full, &[scale("rqdb-readers", 3)]), ["at most 0 pods of rqdb-readers are simulated"]);
@@ -484,9 +485,9 @@ fn a_node_that_is_gone_holds_up_other_pods_only_in_the_ordered_formation() {
 #[test]
 fn only_pods_whose_node_never_returns_are_stuck_in_terminating() {
     let steps = vec![
-        Step::new(0, Action::PowerCut, ["rqdb-0", "rqdb-1"]),
-        Step::new(0, Action::PowerCut, ["rqdb-2"]).lasting(600),
-        Step::new(600, Action::Restore, ["leader"]),
+        ScenarioStep::new(0, Action::PowerCut, ["rqdb-0", "rqdb-1"]),
+        ScenarioStep::new(0, Action::PowerCut, ["rqdb-2"]).lasting(600),
+        ScenarioStep::new(600, Action::Restore, ["leader"]),
     ];
     let trace = Simulator::of(&topology(&json!({}))).play(&Scenario::new("gone", "", steps), 1);
     let stuck = trace.events.iter().filter(|event| event.text.starts_with("stuck in Terminating"));

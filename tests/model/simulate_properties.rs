@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use proptest::prelude::*;
 use rqchart_core::release::{KubeVersion, Release};
-use rqchart_core::simulate::{Action, Ends, Scenario, Simulator, Step, Trace, Verdict, lint};
+use rqchart_core::simulate::{Action, Ends, Scenario, ScenarioStep, Simulator, Trace, Verdict, single_faults};
 use rqchart_core::topology::Topology;
 use rqchart_core::{rules, schema};
 use rqchart_tests::sample::sample_size;
@@ -39,7 +39,7 @@ fn values() -> impl Strategy<Value = Value> {
 }
 
 /// Random faults and operations, of single voters or of all pods.
-fn steps(replicas: u32) -> impl Strategy<Value = Vec<Step>> {
+fn steps(replicas: u32) -> impl Strategy<Value = Vec<ScenarioStep>> {
     // Most steps are close together, and the most dangerous ones are frequent: one pod lags, all stop, and a disk is lost.
     let what = prop_oneof![
         2 => prop::sample::select(Action::ALL.to_vec()),
@@ -49,12 +49,12 @@ fn steps(replicas: u32) -> impl Strategy<Value = Vec<Step>> {
     let one = (at, what, 0..replicas, prop_oneof![2 => 1..15_u32, 1 => 1..200_u32], 1..9_u32);
     let step = move |(at, what, pod, time, size): (u32, Action, u32, u32, u32)| {
         let step = match what {
-            Action::Scale => Step::scale(at, size),
+            Action::Scale => ScenarioStep::scale(at, size),
             // A recovery may lose rows.
-            Action::Upgrade | Action::Recover => Step::to_all(at, Action::Upgrade),
-            Action::SlowDns | Action::Quiet => Step::to_all(at, what),
-            Action::PowerCut if pod % 2 == 0 => Step::to_all(at, what),
-            _ => Step::new(at, what, [format!("rqdb-{pod}")]),
+            Action::Upgrade | Action::Recover => ScenarioStep::to_all(at, Action::Upgrade),
+            Action::SlowDns | Action::Quiet => ScenarioStep::to_all(at, what),
+            Action::PowerCut if pod % 2 == 0 => ScenarioStep::to_all(at, what),
+            _ => ScenarioStep::new(at, what, [format!("rqdb-{pod}")]),
         };
         if what.lasts() || what == Action::SlowDns { step.lasting(time) } else { step }
     };
@@ -71,7 +71,7 @@ fn leaders(trace: &Trace) -> BTreeMap<String, Vec<String>> {
     leaders
 }
 
-fn disks_lost(steps: &[Step]) -> usize {
+fn disks_lost(steps: &[ScenarioStep]) -> usize {
     let mut lost: Vec<_> = steps.iter().filter(|step| step.what == Action::LoseDisk).map(|step| &step.which).collect();
     lost.sort();
     lost.dedup();
@@ -110,7 +110,7 @@ proptest! {
     ) {
         let step = |(pod, at, time): &(usize, u64, u64)| {
             let seconds = |time: u64| u32::try_from(time).unwrap();
-            Step::new(seconds(*at), Action::PowerCut, [format!("rqdb-{pod}")]).lasting(seconds(*time))
+            ScenarioStep::new(seconds(*at), Action::PowerCut, [format!("rqdb-{pod}")]).lasting(seconds(*time))
         };
         let scenario = Scenario::new("random", "", cuts.iter().map(step).collect()).ending(Ends::Either);
         let trace = Simulator::of(&topology(&json!({}))).play(&scenario, seed);
@@ -128,7 +128,7 @@ proptest! {
     fn values_without_findings_survive_any_single_fault(values in values(), seed in any::<u64>()) {
         let topology = topology(&values);
         let simulator = Simulator::of(&topology);
-        let silent = rules::check(&topology).is_empty() && lint(&simulator).is_empty();
+        let silent = rules::findings(&topology).is_empty() && single_faults(&simulator).is_empty();
         let search = simulator.search(1, seed, |_, _| {});
         let bad = search.worst.iter().find(|found| found.verdict > Verdict::Degraded);
         if let (true, Some(found)) = (silent, bad) {

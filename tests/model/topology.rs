@@ -65,7 +65,7 @@ proptest! {
     #[test]
     fn every_size_is_valid_and_keeps_its_quorum_during_drains(replicas in 1..=999_u32, max_voters in 1..=31_u32) {
         let topology = resolved(&sizes(replicas, max_voters), "rqdb");
-        prop_assert!(!rules::check(&topology).iter().any(rqchart_core::diagnostic::Diagnostic::is_error));
+        prop_assert!(!rules::findings(&topology).iter().any(rqchart_core::diagnostic::Finding::is_error));
         let losses = i64::from(topology.cluster.tolerated_losses);
         for limit in topology.voters.budget.iter().flat_map(|budget| &budget.limits) {
             prop_assert_eq!(limit.field, "maxUnavailable");

@@ -8,7 +8,7 @@ use std::process::Command;
 use rqchart::chart;
 use rqchart::values::{self, Layer};
 use rqchart_core::schema;
-use rqchart_core::settings::latest::Values;
+use rqchart_core::settings::Values;
 
 #[test]
 fn the_embedded_chart_has_all_files_of_its_folder() {
@@ -53,7 +53,7 @@ fn collect(folder: &Path, root: &Path, files: &mut BTreeMap<String, String>) {
 fn values_yaml_has_the_defaults() {
     let text = chart::embedded_file("values.yaml").unwrap();
     let merged = values::merge(&[Layer::File { name: "values.yaml", text: text.as_bytes() }]);
-    assert_eq!(merged.diagnostics(), []);
+    assert_eq!(merged.findings(), []);
     assert_eq!(schema::read(merged.values()).unwrap(), Values::default());
 }
 
@@ -62,7 +62,7 @@ fn every_example_renders_without_an_error() {
     assert!(chart::examples().count() > 0);
     for (name, text) in chart::examples() {
         let merged = values::merge(&[Layer::File { name, text: text.as_bytes() }]);
-        assert_eq!(merged.diagnostics(), [], "{name}");
+        assert_eq!(merged.findings(), [], "{name}");
         let rendering = crate::render(merged.values(), &crate::release("rqdb", "default"));
         let errors: Vec<_> = rendering.findings.iter().filter(|finding| finding.is_error()).collect();
         assert!(

@@ -2,7 +2,7 @@
 
 use rqchart::import::manifests::convert;
 use rqchart::{Target, render};
-use rqchart_core::diagnostic::{Diagnostic, dotted, is_within};
+use rqchart_core::diagnostic::{Finding, dotted, is_within};
 use rqchart_core::features::{FEATURES, Feature, WITHOUT_FEATURE, describe, pairs, sample_values};
 use rqchart_core::schema;
 use rqchart_tests::cache::Cache;
@@ -11,10 +11,10 @@ use serde_json::Value;
 
 use crate::release;
 
-fn lint(values: &Value) -> Vec<Diagnostic> {
-    static KNOWN: Cache<Vec<Diagnostic>> = Cache::new();
+fn lint(values: &Value) -> Vec<Finding> {
+    static KNOWN: Cache<Vec<Finding>> = Cache::new();
     let findings = || crate::render(values, &release("rqdb", "default")).findings;
-    KNOWN.get(values, || findings().into_iter().map(Diagnostic::from).filter(Diagnostic::is_error).collect())
+    KNOWN.get(values, || findings().into_iter().filter(Finding::is_error).collect())
 }
 
 fn features_of(values: &Value) -> Vec<&'static str> {
@@ -29,7 +29,7 @@ fn names_of(features: &[&Feature]) -> Vec<&'static str> {
 }
 
 /// Whether an error is at a setting of a feature, or names one of them in its text.
-fn names(error: &Diagnostic, feature: &Feature) -> bool {
+fn names(error: &Finding, feature: &Feature) -> bool {
     let text = format!("{} {}", error.message, error.hint.as_deref().unwrap_or_default());
     let words: Vec<_> = text.split([' ', ',', ':']).collect();
     feature.with_base().flat_map(|feature| feature.sample).any(|(setting, _)| {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use rqchart::Manifest;
 use rqchart::plan::{plan, state, text};
-use rqchart_core::plan::{Fate, Kind, Plan, SetRole, Sources, Verdict};
+use rqchart_core::plan::{ConsequenceKind, Fate, Plan, PlanVerdict, SetRole, Sources};
 use rqchart_tests::sample::{is_quick, sample};
 use serde_json::Value;
 
@@ -20,7 +20,8 @@ fn between(old: &Value, new: &Value) -> Option<Plan> {
 const WITHOUT_LOSS: &[&str] = &["/readers/storage/retention/whenDeleted", "/readers/storage/retention/whenScaled"];
 
 /// The consequences that mean a restart of pods.
-const RESTARTS: &[Kind] = &[Kind::RollingRestart, Kind::WritePause, Kind::RestartByHand];
+const RESTARTS: &[ConsequenceKind] =
+    &[ConsequenceKind::RollingRestart, ConsequenceKind::WritePause, ConsequenceKind::RestartByHand];
 
 /// Returns old and new values that differ only in this setting, and in those that it requires.
 pub(crate) fn examples(setting: &Setting) -> Vec<(Value, Value)> {
@@ -57,8 +58,8 @@ fn plans_agree_with_the_effect_of_each_setting() {
         let is_right = match effect.as_str() {
             "none" => !any(&restarts) && !any(&replaces),
             "roll" => any(&restarts) && !any(&replaces),
-            "immutable" => any(&|plan| plan.verdict > Verdict::Safe),
-            _ => any(&|plan| plan.verdict > Verdict::Safe) || WITHOUT_LOSS.contains(&pointer.as_str()),
+            "immutable" => any(&|plan| plan.verdict > PlanVerdict::Safe),
+            _ => any(&|plan| plan.verdict > PlanVerdict::Safe) || WITHOUT_LOSS.contains(&pointer.as_str()),
         };
         if !is_right {
             wrong.push(format!("{pointer} has effect {effect}, but its plans differ"));
@@ -86,7 +87,7 @@ fn there_is_a_plan_between_any_two_cases() {
             assert_eq!(plan.objects.is_empty(), same || old == new);
             assert_eq!(plan.steps.is_empty(), plan.objects.is_empty());
             let worst = plan.consequences.iter().map(|found| found.verdict).max();
-            assert_eq!(plan.verdict, worst.unwrap_or(Verdict::Safe));
+            assert_eq!(plan.verdict, worst.unwrap_or(PlanVerdict::Safe));
             let texts = [text::plain(&plan), text::markdown(&plan)];
             assert!(texts.iter().all(|text| text.contains(plan.verdict.in_words())));
             assert_eq!(texts[1].matches("```").count() % 2, 0, "{}", texts[1]);
@@ -441,7 +442,8 @@ fn each_kind_of_consequence_has_a_test() {
         .collect();
     let tested = tested.into_iter().chain(accounted.iter().map(String::as_str));
     let tested: BTreeSet<_> = tested.flat_map(|summary| summary.split(' ')).collect();
-    let untested: Vec<_> = Kind::ALL.iter().map(|kind| kind.name()).filter(|name| !tested.contains(name)).collect();
+    let untested: Vec<_> =
+        ConsequenceKind::ALL.iter().map(|kind| kind.name()).filter(|name| !tested.contains(name)).collect();
     // These need the status of a cluster. The unit tests of the modules `observed` and `owners` have them.
     // The tests of the CLI have hook-runs, unknown-strategy and the last four, and `plan_application` has only-labelled.
     assert_eq!(

@@ -6,8 +6,8 @@ use proptest::prelude::*;
 use rqchart::Rendered;
 use rqchart::objects;
 use rqchart::plan::plan;
-use rqchart_core::plan::{Kind, Plan, Sources};
-use rqchart_core::simulate::{Behaviour, Ends, Scenario, Simulator, Step, Trace, What};
+use rqchart_core::plan::{ConsequenceKind, Plan, Sources};
+use rqchart_core::simulate::{Action, Behaviour, Ends, Scenario, ScenarioStep, Simulator, Trace};
 use rqchart_tests::sample::sample_size;
 use serde_json::{Value, json};
 
@@ -26,7 +26,7 @@ fn between(old: &Rendered, new: &Rendered) -> Plan {
 }
 
 /// Simulates a change.
-fn simulate(old: &Rendered, steps: Vec<Step>, seed: u64) -> Trace {
+fn simulate(old: &Rendered, steps: Vec<ScenarioStep>, seed: u64) -> Trace {
     let topology = old.topology.as_ref().unwrap();
     let mut slow = Behaviour::of(topology);
     slow.start_millis = AWAY;
@@ -58,7 +58,7 @@ proptest! {
         values["updateStrategy"] = json!({ "partition": partition });
         let (old, new) = (rendered(&values), rendered(&with(&values, "revision", json!("a"))));
         let plan = between(&old, &new);
-        let trace = simulate(&old, vec![Step::to_all(0, What::Upgrade)], seed);
+        let trace = simulate(&old, vec![ScenarioStep::to_all(0, Action::Upgrade)], seed);
         let name = &old.topology.as_ref().unwrap().voters.name;
         let own: Vec<_> = plan.restarts.iter().filter(|restart| !restart.pod.contains("readers")).collect();
         let mut gone: Vec<String> = Vec::new();
@@ -89,16 +89,16 @@ proptest! {
         prop_assume!(from != to || restarts);
         let values = values(from, max_voters, parallel);
         let mut target = with(&values, "replicas", json!(to));
-        let mut steps = vec![Step::scale(0, to)];
+        let mut steps = vec![ScenarioStep::scale(0, to)];
         if restarts {
             target["revision"] = json!("a");
-            steps.push(Step::to_all(0, What::Upgrade));
+            steps.push(ScenarioStep::to_all(0, Action::Upgrade));
         }
         let old = rendered(&values);
         let plan = between(&old, &rendered(&target));
         let trace = simulate(&old, steps, seed);
-        let stops = |kind: &Kind| plan.consequences.iter().any(|found| found.id == *kind);
-        let stop = [Kind::ScaleInLosesQuorum, Kind::ScaleInWithRestart, Kind::WritePause].iter().any(stops);
+        let stops = |kind: &ConsequenceKind| plan.consequences.iter().any(|found| found.id == *kind);
+        let stop = [ConsequenceKind::ScaleInLosesQuorum, ConsequenceKind::ScaleInWithRestart, ConsequenceKind::WritePause].iter().any(stops);
         let ids: Vec<_> = plan.consequences.iter().map(|found| found.id).collect();
         let stopped = trace.longest_outage > AWAY / 2 || trace.states.last().is_some_and(|state| !state.writes);
         prop_assert_eq!(stop, stopped, "{:?} {}\n{}", ids, target, trace.timeline());

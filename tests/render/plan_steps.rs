@@ -167,7 +167,7 @@ fn steps_have_the_right_order() {
 fn plans() -> Vec<Plan> {
     let changes =
         CONSEQUENCES.iter().map(|(old, new, _)| (old, new)).chain(STEPS.iter().map(|(old, new, _)| (old, new)));
-    let source = |file: &str| Source::Rendered(format!("rqchart template shop -f {file}"));
+    let source = |file: &str| Source::Rqchart(format!("shop -f {file}"));
     let sources = Sources { old: source("old.yaml"), new: source("new.yaml") };
     changes.map(|(old, new)| plan(&read(old), &read(new), &sources)).collect()
 }

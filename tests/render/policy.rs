@@ -31,7 +31,7 @@ const TOOLS: &[Tool] = &[
     Tool {
         program: "kube-linter",
         arguments: "lint --format json @/manifests.yaml",
-        finding: |object| one(object.get("Check").filter(|_| object.contains_key("Diagnostic"))),
+        finding: |object| one(object.get("Check").filter(|_| object.contains_key("Finding"))),
     },
     Tool {
         program: "kube-score",

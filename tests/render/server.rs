@@ -10,7 +10,7 @@ use std::io::Write as _;
 
 use rqchart::plan::{plan, plan_for};
 use rqchart::{Chart, Manifest, chart, objects};
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::plan::{Fate, Sources};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::settings::ApiVersion;
@@ -67,12 +67,8 @@ impl Server {
     /// When the server refuses an object, or changes it.
     fn apply(&self, case: &Case, skipped: &mut BTreeSet<String>) -> Result<(), String> {
         let known = render(&case.values, &self.release(case).with_api_versions(self.kinds.iter().cloned().collect()));
-        let (missing, other): (Vec<Diagnostic>, Vec<Diagnostic>) = known
-            .findings
-            .into_iter()
-            .map(Diagnostic::from)
-            .filter(Diagnostic::is_error)
-            .partition(|found| found.code == Code::ApiMissing);
+        let (missing, other): (Vec<Finding>, Vec<Finding>) =
+            known.findings.into_iter().filter(Finding::is_error).partition(|found| found.code == Code::ApiMissing);
         if other.iter().any(|found| found.code == Code::KubernetesTooOld) {
             skipped.extend(other.iter().map(|found| format!("{}: {found}", case.name)));
             return Ok(());

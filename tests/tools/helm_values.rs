@@ -99,7 +99,7 @@ fn read(case: &[Arg]) -> Reading {
         .collect();
     let merged = merge(&layers);
     let errors: Vec<_> =
-        merged.diagnostics().iter().filter(|finding| finding.is_error()).map(ToString::to_string).collect();
+        merged.findings().iter().filter(|finding| finding.is_error()).map(ToString::to_string).collect();
     if errors.is_empty() { Ok(merged.values().clone()) } else { Err(errors.join("; ")) }
 }
 

@@ -53,7 +53,7 @@ async function pasteCluster(values) {
 
 function planFrom(old) {
   assert.deepEqual(page.errors.value, []);
-  return call("plan", { old, new: call("manifests", page.draft.value).stream, command: "rqchart template" }).plan;
+  return call("plan", { old, new: call("manifests", page.draft.value).stream, arguments: "" }).plan;
 }
 
 async function give(question, answer) {

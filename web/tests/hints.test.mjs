@@ -59,7 +59,7 @@ describe("corrections", { skip }, () => {
 
 it("a tag with a v isn't planned as safe", { skip }, () => {
   const render = (text) => call("manifests", { release: RELEASE, text }).stream;
-  const verdict = (tag) => call("plan", { old: render(""), new: render(`image: { tag: ${tag} }`), command: "render" }).plan.verdict;
+  const verdict = (tag) => call("plan", { old: render(""), new: render(`image: { tag: ${tag} }`), arguments: "rqdb" }).plan.verdict;
   assert.deepEqual(["10.3.0", "v10.3.0"].map(verdict), ["safe", "needs-steps"]);
 });
 

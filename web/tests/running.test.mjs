@@ -83,7 +83,7 @@ describe("a cluster that may run", { skip }, () => {
     for (const act of actions) {
       await act();
       await page.whenChecked();
-      const { objects } = call("plan", { old, new: render(page.text.value), command: "render" }).plan;
+      const { objects } = call("plan", { old, new: render(page.text.value), arguments: "rqdb" }).plan;
       assert.deepEqual(objects.flatMap(({ fields = [] }) => fields).filter(({ refused }) => refused), [], page.text.value);
     }
     assert.match(page.shortage.value, /needs more room: storage.size/);
@@ -132,7 +132,7 @@ describe("a cluster that may run", { skip }, () => {
 
   it("doesn't show a changed password", () => {
     const [from, to] = ["old", "new"].map((password) => JSON.stringify({ auth: { users: [{ username: "a", password, permissions: ["all"] }] } }));
-    const { settings } = call("plan", { old: render(""), new: render(""), command: "render", values: { release: RELEASE, from, to } });
+    const { settings } = call("plan", { old: render(""), new: render(""), arguments: "rqdb", values: { release: RELEASE, from, to } });
     assert.deepEqual(settings, [{ setting: "/auth/users/0/password", from: "(hidden)", to: "(hidden)" }]);
   });
 });

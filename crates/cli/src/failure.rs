@@ -5,7 +5,7 @@ use std::io;
 use std::path::Path;
 
 use rqchart::internal::files::{not_a_chart, without_os_code};
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 
 /// The reason for exit code 2.
 #[derive(Debug, Clone)]
@@ -32,8 +32,8 @@ impl Failure {
     }
 
     /// Invalid arguments, found by the library.
-    pub(crate) fn findings(findings: &[Diagnostic]) -> Self {
-        let text = |finding: &Diagnostic| match &finding.hint {
+    pub(crate) fn findings(findings: &[Finding]) -> Self {
+        let text = |finding: &Finding| match &finding.hint {
             Some(hint) => format!("{}; {hint}", finding.message),
             None => finding.message.clone(),
         };

@@ -14,7 +14,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Finding};
 
 use crate::failure::Failure;
 use crate::flags::ValueArgs;
@@ -56,7 +56,7 @@ pub(crate) struct Member {
     /// The values files of its folders, the outermost first.
     pub(crate) shared: Vec<String>,
     /// The error if an earlier file describes the same release.
-    pub(crate) clash: Option<Diagnostic>,
+    pub(crate) clash: Option<Finding>,
 }
 
 impl Fleet {
@@ -134,7 +134,7 @@ impl Fleet {
     }
 
     /// Returns an error for each release whose name and namespace another one has.
-    fn clashes(&self, namespace: Option<&str>) -> Vec<(&ReleaseFile, Diagnostic)> {
+    fn clashes(&self, namespace: Option<&str>) -> Vec<(&ReleaseFile, Finding)> {
         let mut first = BTreeMap::new();
         let mut findings = Vec::new();
         for release in &self.releases {
@@ -145,7 +145,7 @@ impl Fleet {
                     format!("{} describes the release {} in namespace {place}, too", known.file, release.name);
                 let hint =
                     format!("rename a file, or write the namespace into its name: {}.NAMESPACE.yaml", release.name);
-                findings.push((release, Diagnostic::error(Code::NameClash, "", message).with_hint(hint)));
+                findings.push((release, Finding::error(Code::NameClash, "", message).with_hint(hint)));
             }
         }
         findings

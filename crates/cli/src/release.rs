@@ -165,15 +165,15 @@ impl Release<'_> {
         }
         let link_findings = self.sources.link_findings(values, self.chart());
         if let Some(finding) = link_findings.iter().find(|it| it.is_error()).cloned() {
-            let findings = values.diagnostics().iter().cloned().chain([finding]);
-            return Ok(Rendered::failed(findings.map(Finding::from).collect()));
+            let findings = values.findings().iter().cloned().chain([finding]);
+            return Ok(Rendered::failed(findings.collect()));
         }
         self.target.versions().map_err(|findings| Failure::findings(&findings))?;
         let mut rendered = input.run_with(operation, &self.sources.application)?;
         if self.chart_source.is_none() {
             suggest_import(&mut rendered.findings);
         }
-        rendered.findings.extend(link_findings.into_iter().map(Finding::from));
+        rendered.findings.extend(link_findings.into_iter());
         rendered.findings.extend(self.sources.pipe_findings());
         Ok(rendered)
     }

@@ -27,8 +27,7 @@ pub(crate) use text::printable_lines;
 pub(crate) use wrap::Width;
 
 /// Prints findings to standard error, with the line and a caret where there is one.
-pub(crate) fn findings(findings: &[impl Clone + Into<Finding>]) {
-    let findings: Vec<Finding> = findings.iter().cloned().map(Into::into).collect();
+pub(crate) fn findings(findings: &[Finding]) {
     let findings: Vec<_> = findings.iter().map(Into::into).collect();
     print_text(&text::report(&findings, &Style::for_stderr()));
 }

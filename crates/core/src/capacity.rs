@@ -4,7 +4,7 @@
 //!
 //! ```
 //! # use rqchart_core::release::{ChartInfo, KubeVersion, Release};
-//! # use rqchart_core::{capacity::Capacity, settings::latest::Values, topology::Topology};
+//! # use rqchart_core::{capacity::Capacity, settings::Values, topology::Topology};
 //! # let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
 //! # let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
 //! let capacity = Capacity::of(&Topology::from_values(Values::default(), &release));

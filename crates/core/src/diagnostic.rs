@@ -1,13 +1,13 @@
 //! Findings about the user's input: what is wrong, where, and what to write instead.
 //!
-//! A stage that finds a mistake adds a [`Diagnostic`] and continues, so that one run reports all mistakes. A [`Finding`] also has its
-//! rule and its correction. Printing them is up to the caller.
+//! A stage that finds a mistake adds a [`Finding`] and continues, so that one run reports all mistakes.
 
 mod code;
 mod codes;
 mod finding;
 mod findings;
 pub(crate) mod hide;
+mod notes;
 mod report;
 
 use std::fmt;
@@ -16,7 +16,7 @@ use serde::Serialize;
 
 pub use code::{Example, Input};
 pub use codes::Code;
-pub use finding::{Correction, Finding, Rule};
+pub use finding::{Correction, Finding, FindingExt, Rule};
 pub use findings::Findings;
 pub(crate) use report::Report;
 
@@ -67,91 +67,6 @@ pub struct Location {
 impl fmt::Display for Location {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}:{}", self.source, self.line, self.column)
-    }
-}
-
-/// A finding about the user's input.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct Diagnostic {
-    /// The stable name for this kind of finding.
-    pub code: Code,
-    /// How serious it is. Errors stop rendering.
-    pub severity: Severity,
-    /// JSON pointer (RFC 6901) to the value. Empty if the finding is about all values.
-    pub path: String,
-    /// Where the user wrote the value. `None` for defaults.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub location: Option<Location>,
-    /// What is wrong, in one sentence without a full stop.
-    pub message: String,
-    /// What to write instead.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub hint: Option<String>,
-    /// Where earlier files or flags set the same value, which was then replaced. The latest comes first.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub overrides: Vec<Location>,
-}
-
-impl Diagnostic {
-    /// Creates an error about the value at a JSON pointer.
-    ///
-    /// # Example
-    ///
-    /// ```
-    /// use rqchart_core::diagnostic::{Code, Diagnostic};
-    /// let finding = Diagnostic::error(Code::OutOfRange, "/replicas", "0 is less than 1").with_hint("use 3");
-    /// assert_eq!(finding.to_string(), "error[out-of-range]: replicas: 0 is less than 1 (use 3)");
-    /// ```
-    pub fn error(code: Code, path: impl Into<String>, message: impl Into<String>) -> Self {
-        Self {
-            code,
-            severity: Severity::Error,
-            path: path.into(),
-            location: None,
-            message: message.into(),
-            hint: None,
-            overrides: Vec::new(),
-        }
-    }
-
-    /// Creates a warning about the value at a JSON pointer.
-    pub fn warning(code: Code, path: impl Into<String>, message: impl Into<String>) -> Self {
-        Self { severity: Severity::Warning, ..Self::error(code, path, message) }
-    }
-
-    /// Adds a hint: what to write instead.
-    #[must_use]
-    pub fn with_hint(mut self, hint: impl Into<String>) -> Self {
-        self.hint = Some(hint.into());
-        self
-    }
-
-    /// Adds where the user wrote the value.
-    #[must_use]
-    pub fn with_location(mut self, location: Location) -> Self {
-        self.location = Some(location);
-        self
-    }
-
-    /// Whether this finding stops rendering.
-    pub fn is_error(&self) -> bool {
-        self.severity == Severity::Error
-    }
-
-    /// Returns the path as users write it: `storage.size`, `tolerations[0].key`.
-    pub fn dotted_path(&self) -> String {
-        dotted(&self.path)
-    }
-}
-
-impl fmt::Display for Diagnostic {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}[{}]: ", self.severity, self.code)?;
-        if !self.path.is_empty() {
-            write!(f, "{}: ", self.dotted_path())?;
-        }
-        f.write_str(&self.message)?;
-        self.hint.as_ref().map_or(Ok(()), |hint| write!(f, " ({hint})"))
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! # Stages
 //!
-//! 1. [`schema::read`] converts JSON to [`settings::latest::Values`], or returns every finding about it.
+//! 1. [`schema::read`] converts JSON to [`settings::Values`], or returns every finding about it.
 //! 2. [`topology::Topology::from_values`] derives the whole cluster from values and a [`release::Release`]: names, roles, addresses.
 //! 3. [`rules::findings`] finds problems that involve several settings.
 //!
@@ -25,7 +25,6 @@
 #![warn(missing_debug_implementations)]
 
 pub mod capacity;
-mod compat;
 pub mod diagnostic;
 #[doc(hidden)]
 pub mod features;
@@ -57,7 +56,3 @@ pub mod simulate;
 pub mod sql;
 pub mod summary;
 pub mod topology;
-
-#[doc(hidden)]
-#[expect(deprecated)]
-pub use compat::{topics, values};

@@ -247,7 +247,7 @@ impl Picture {
 impl Backup {
     /// Returns the places for the backups of a release: rqlited's own, then that of the scheduled job.
     pub(crate) fn all(topology: &Topology) -> Vec<Self> {
-        let (backup, settings) = (&topology.backup, &topology.settings.backup_values.scheduled);
+        let (backup, settings) = (&topology.backup, &topology.settings.backup.scheduled);
         // rqlited uses the first place only.
         let name = |place: &Place| match place {
             Place::S3(s3) => s3.bucket.to_string(),

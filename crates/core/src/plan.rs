@@ -21,8 +21,6 @@ use serde::Serialize;
 
 #[doc(hidden)] // for rqchart-live
 pub use crate::capacity::volume::REPAIR_COPIES as COPIES_ON_DISK;
-#[doc(hidden)]
-pub use crate::compat::plan::*;
 pub use judge::restarts::{Restart, Standing};
 #[doc(hidden)] // for rqchart-live
 pub use judge::sqlite::MISSING_EXTENSION;
@@ -32,7 +30,7 @@ pub use model::change::{Fate, FieldChange, Hazard, ObjectChange};
 pub use model::chart_change::ChartChange;
 pub use model::concern::{Concern, Context, GitOps, Remedy};
 pub use model::consequence::{Consequence, ConsequenceKind, PlanVerdict};
-pub use model::source::{Source, Sources, Tool};
+pub use model::source::{Source, Sources};
 pub use model::state::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
 pub use model::step::Step;
 pub use model::target::{Endpoint, HelmRelease, Manifests, ObjectRef, Pods};
@@ -65,28 +63,7 @@ pub struct Plan {
 /// Plans the change from one state to another.
 ///
 /// It reports what its rules know. Whether the other changes are harmless needs whole objects: `rqchart::plan::plan` judges those.
-///
-/// # Example
-///
-/// ```
-/// use rqchart_core::plan::{
-///     self, ConsequenceKind, Fate, FieldChange, ObjectChange, PlanVerdict, Set, Sources, State,
-/// };
-///
-/// let state = |replicas| State { sets: vec![Set::voters("rqdb", "default", replicas)] };
-/// let set = ObjectChange::new("StatefulSet", Some("default"), "rqdb", Fate::Changed)
-///     .with(FieldChange::new("spec.replicas", Some("5"), Some("1")));
-/// let plan = plan::plan(&state(5), &state(1), vec![set], &Sources::default());
-/// assert_eq!(plan.verdict, PlanVerdict::Dangerous);
-/// assert_eq!(plan.consequences[0].id, ConsequenceKind::ScaleInLosesQuorum);
-/// assert!(plan.steps.iter().any(|step| step.commands[0] == "kubectl scale -n default statefulset/rqdb --replicas=3"));
-/// ```
-pub fn plan(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sources) -> Plan {
-    plan_with(old, new, objects, sources, &Context::default())
-}
-
-/// Plans a change as [`plan()`] does, with additional facts from the caller.
-pub fn plan_with(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sources, context: &Context) -> Plan {
+pub fn plan(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sources, context: &Context) -> Plan {
     if objects.is_empty() && context.concerns.iter().all(|it| it.kind == ConsequenceKind::OnlyLabelled) {
         return Plan {
             verdict: PlanVerdict::Safe,

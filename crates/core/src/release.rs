@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use serde::Serialize;
 
-use crate::diagnostic::{Code, Diagnostic, Findings};
+use crate::diagnostic::{Code, Finding, Findings};
 use crate::settings::{ApiVersion, DnsLabel, Form, ServiceName, Text};
 
 /// The chart's name and versions.
@@ -68,7 +68,7 @@ impl FromStr for KubeVersion {
     fn from_str(text: &str) -> Result<Self, Findings> {
         Self::parse(text).ok_or_else(|| {
             let message = format!("{text:?} is not a version of Kubernetes");
-            Diagnostic::error(Code::InvalidValue, "", message).with_hint("write one such as 1.34").into()
+            Finding::error(Code::InvalidValue, "", message).with_hint("write one such as 1.34").into()
         })
     }
 }
@@ -150,19 +150,14 @@ impl Release {
     /// let findings = Release::new("RQ", "default", chart, KubeVersion::DEFAULT).unwrap_err();
     /// assert_eq!(findings[0].message, r#"the release name "RQ" is not a DNS label that starts with a letter"#);
     /// ```
-    pub fn new(
-        name: &str,
-        namespace: &str,
-        chart: ChartInfo,
-        kube_version: KubeVersion,
-    ) -> Result<Self, Vec<Diagnostic>> {
+    pub fn new(name: &str, namespace: &str, chart: ChartInfo, kube_version: KubeVersion) -> Result<Self, Vec<Finding>> {
         let mut findings = Vec::new();
         let name = parse_name("release name", name, &mut findings);
         let namespace = parse_name("namespace", namespace, &mut findings);
         if kube_version < KubeVersion::OLDEST {
             let message = format!("Kubernetes {kube_version} is too old for the rendered manifests");
             let hint = format!("use {} or newer", KubeVersion::OLDEST);
-            findings.push(Diagnostic::error(Code::OutOfRange, "", message).with_hint(hint));
+            findings.push(Finding::error(Code::OutOfRange, "", message).with_hint(hint));
         }
         match name.zip(namespace) {
             Some((name, namespace)) if findings.is_empty() => {
@@ -180,7 +175,7 @@ impl Release {
     }
 }
 
-fn parse_name<F: Form>(role: &str, text: &str, findings: &mut Vec<Diagnostic>) -> Option<Text<F>> {
+fn parse_name<F: Form>(role: &str, text: &str, findings: &mut Vec<Finding>) -> Option<Text<F>> {
     let name = Text::new(text);
     if name.is_none() {
         let message = format!("the {role} {text:?} is not {}", F::WHAT);
@@ -190,7 +185,7 @@ fn parse_name<F: Form>(role: &str, text: &str, findings: &mut Vec<Diagnostic>) -
         } else {
             "use at most 63 lower-case letters, digits and dashes".to_owned()
         };
-        findings.push(Diagnostic::error(Code::InvalidName, "", message).with_hint(hint));
+        findings.push(Finding::error(Code::InvalidName, "", message).with_hint(hint));
     }
     name
 }

@@ -43,7 +43,6 @@ mod table;
 pub use remote::is_secret_option;
 pub use rqlited::{check_command_line, is_reserved_argument, is_tuning_argument};
 
-pub use crate::compat::findings::check;
 #[doc(hidden)] // for the other crates
 pub use {
     access::{is_bcrypt_hash, open_entrance},
@@ -81,7 +80,9 @@ pub fn all() -> impl Iterator<Item = &'static Rule> {
 pub fn findings(topology: &Topology) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (rule, check) in table::RULES {
-        findings.extend(check(topology).into_iter().map(|finding| finding.with_rule(rule)));
+        let mut found = Vec::new();
+        check(topology, &mut found);
+        findings.extend(found.into_iter().map(|finding| finding.with_rule(rule)));
     }
     // Both pod sets may have the same setting, which is reported once.
     let mut seen = BTreeSet::new();

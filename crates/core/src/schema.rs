@@ -26,10 +26,9 @@ use std::sync::OnceLock;
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::diagnostic::{Code, Diagnostic, Finding};
-use crate::settings::latest::Values;
+use crate::diagnostic::{Code, Finding};
+use crate::settings::Values;
 
-pub use crate::compat::schema::*;
 pub use generate::{Dialect, generate};
 pub use groups::GROUPS;
 pub use kubernetes::{check_parts, lint_object, lint_parts_of};
@@ -99,7 +98,7 @@ fn explain(json: &Value) -> Vec<Finding> {
     if findings.is_empty() {
         // This is a bug, which the property test looks for. Even then, invalid values must not be rendered.
         let message = "these values are refused for an unknown reason";
-        findings.push(Diagnostic::error(Code::InvalidValue, "", message).into());
+        findings.push(Finding::error(Code::InvalidValue, "", message).into());
     }
     findings
 }

@@ -1,12 +1,11 @@
 //! The settings of the chart, as types.
 //!
-//! In: JSON that [`crate::schema`] accepts. Out: [`latest::Values`], the input of [`crate::topology`].
+//! In: JSON that [`crate::schema`] accepts. Out: [`Values`], the input of [`crate::topology`].
 //!
 //! # Example
 //!
 //! ```
-//! use rqchart_core::settings::Int;
-//! use rqchart_core::settings::latest::Values;
+//! use rqchart_core::settings::{Int, Values};
 //!
 //! let mut values = Values::default();
 //! values.replicas = Int::new(5).expect("it is in range");
@@ -14,7 +13,7 @@
 //! # Ok::<(), rqchart_core::diagnostic::Findings>(())
 //! ```
 //!
-//! `rqchart::render(&values, &target)` renders them. [`latest::Values::to_json`] writes them.
+//! `rqchart::render(&values, &target)` renders them. [`Values::to_json`] writes them.
 //!
 //! # Descriptions
 //!
@@ -50,26 +49,15 @@ mod services;
 mod storage;
 mod text;
 mod units;
-mod wider;
 
 use std::collections::BTreeMap;
 
-/// The structs that get new settings. Start with [`Values::default`](latest::Values::default), and change its fields.
-///
-/// They are `#[non_exhaustive]`. The structs with the same names in [`settings`](super) have only the fields of a released version.
-pub mod latest {
-    pub use super::access::{ClientTls, Issuer, NodeTls, Tls};
-    pub use super::backup::{Backup, ScheduledBackup};
-    pub use super::root::Values;
-}
-
-#[doc(hidden)]
-#[expect(deprecated)]
-pub use crate::compat::settings::{Backup, ClientTls, Issuer, IssuerKind, NodeTls, ScheduledBackup, Tls, Values};
-
 pub(crate) use access::TlsSide;
-pub use access::{Auth, Permission, User};
-pub use backup::{AutomaticBackup, BackupVolume, FileStore, Gcs, GcsCredentials, Restore, S3, S3Credentials, S3Folder};
+pub use access::{Auth, ClientTls, Issuer, NodeTls, Permission, Tls, User};
+pub use backup::{
+    AutomaticBackup, Backup, BackupVolume, FileStore, Gcs, GcsCredentials, Restore, S3, S3Credentials, S3Folder,
+    ScheduledBackup,
+};
 pub use cdc::{Cdc, CdcTls, EndpointSecret, RetryPolicy};
 pub use container::{
     Container, EnvFrom, EnvSource, EnvVar, Lifecycle, MountPropagation, NamedObject, TerminationMessagePolicy,
@@ -79,11 +67,11 @@ pub use dns::{DnsConfig, DnsOption, DnsPolicy, HostAlias};
 pub use extensions::{BuiltinExtension, ConfigMapFile, Extension, ImageFile};
 pub(crate) use forms::QualifiedNameForm;
 pub use forms::{
-    AbsolutePath, AddressTemplate, ApiVersion, Bucket, Cidr, CommonName, ConfigKey, CronSchedule, Digest, DnsLabel,
-    DnsName, Duration, Endpoint, EnvName, FORMS, FileName, Flag, GroupVersion, HeaderValue, HostPattern, HostPort,
-    ImageReference, Ip, JsonPointer, Kind, LabelValue, MetricLabel, ObjectKey, ObjectName, Password, QualifiedName,
-    Quantity, Region, Registry, Repository, ResolverOption, ResolverValue, SeLinuxPart, SecretKey, ServiceName, Share,
-    SysctlName, Tag, TaintKey, TimeZone, Url, UrlPath, Username,
+    AbsolutePath, AddressTemplate, ApiVersion, Bucket, Cidr, ClassName, CommonName, ConfigKey, CronSchedule, Digest,
+    DnsLabel, DnsName, Duration, Endpoint, EnvName, FORMS, FileName, Flag, GroupVersion, HeaderValue, HostPattern,
+    HostPort, ImageReference, Ip, JsonPointer, Kind, LabelValue, MetricLabel, MountPath, ObjectKey, ObjectName,
+    Password, QualifiedName, Quantity, Region, Registry, Repository, ResolverOption, ResolverValue, SeLinuxPart,
+    SearchDomain, SecretKey, ServiceName, Share, SysctlName, Tag, TaintKey, TimeZone, Url, UrlPath, Username,
 };
 pub use image::{ExporterImage, Image, PullPolicy, UploaderImage};
 pub use init_sql::InitSql;
@@ -99,6 +87,7 @@ pub use resources::{
     ExporterLimits, ExporterRequests, ExporterResources, JobLimits, JobRequests, JobResources, Limits, Requests,
     Resources,
 };
+pub use root::Values;
 pub use routes::{
     Gateway, HttpRoute, Ingress, IngressHost, IngressPath, IngressTls, ParentKind, ParentRef, PathType, RoutePath,
     RoutePathType, TlsRoute,

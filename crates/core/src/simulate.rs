@@ -11,12 +11,12 @@
 //!
 //! ```
 //! # use rqchart_core::release::{ChartInfo, KubeVersion, Release};
-//! # use rqchart_core::{topology::Topology, settings::latest::Values};
-//! use rqchart_core::simulate::{Action, Scenario, Step, Verdict, play};
+//! # use rqchart_core::{topology::Topology, settings::Values};
+//! use rqchart_core::simulate::{Action, Scenario, ScenarioStep, Verdict, play};
 //! # let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
 //! # let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
 //! # let topology = Topology::from_values(Values::default(), &release);
-//! let steps = vec![Step::new(0, Action::LoseDisk, ["rqdb-0"]), Step::new(60, Action::Kill, ["rqdb-1"])];
+//! let steps = vec![ScenarioStep::new(0, Action::LoseDisk, ["rqdb-0"]), ScenarioStep::new(60, Action::Kill, ["rqdb-1"])];
 //! let trace = play(&topology, &Scenario::new("two-faults", "", steps), 1);
 //! assert_eq!((trace.verdict, trace.lost), (Verdict::Held, 0));
 //! ```
@@ -51,14 +51,11 @@ mod verdict;
 mod world;
 mod writes;
 
-pub use crate::compat::findings::lint;
-#[doc(hidden)]
-pub use crate::compat::simulate::*;
 pub use behaviour::{Behaviour, EmptyDisks, Founding, Readiness};
 pub use builtin::{builtin, permanent_faults};
 pub use check::{MAX_STEPS, check, read};
 pub use lint::single_faults;
-pub use scenario::{Action, Ends, PARTS, Scenario, Step};
+pub use scenario::{Action, Ends, PARTS, Scenario, ScenarioStep};
 #[doc(hidden)] // for the CLI and the page
 pub use score::{Score, Until};
 pub use search::{FailedCombination, Search};

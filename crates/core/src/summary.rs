@@ -42,7 +42,7 @@ impl Summary {
     ///
     /// ```
     /// # use rqchart_core::release::{ChartInfo, KubeVersion, Release};
-    /// # use rqchart_core::{summary::Summary, topology::Topology, settings::latest::Values};
+    /// # use rqchart_core::{summary::Summary, topology::Topology, settings::Values};
     /// # let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
     /// # let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
     /// let summary = Summary::of(&Topology::from_values(Values::default(), &release));

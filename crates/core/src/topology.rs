@@ -81,11 +81,9 @@ pub use uploader::Uploader;
 pub use crate::kinds::is_cluster_scoped;
 
 use crate::capacity::Capacity;
-use crate::compat::frozen::{freeze, freeze_twice};
 use crate::release::{ApiVersions, KubeVersion, Release};
 use crate::rqlited::Version;
-use crate::settings::latest::Values;
-use crate::settings::{self, Duration, Extension, InitSql, Metrics, Patch, Raft, Readers, Recovery, Restore};
+use crate::settings::{self, Duration, Extension, InitSql, Metrics, Patch, Raft, Readers, Recovery, Restore, Values};
 
 use shared::SharedParts;
 
@@ -162,15 +160,7 @@ pub struct Settings {
     /// The settings of `readers`.
     pub readers: Readers,
     /// The settings of `backup`.
-    pub backup_values: settings::latest::Backup,
-    #[doc(hidden)]
-    #[deprecated(note = "use `backup_values`")]
-    #[expect(deprecated)]
-    pub backups: settings::Backup,
-    #[doc(hidden)]
-    #[deprecated(note = "use `backup_values`")]
-    #[expect(deprecated)]
-    pub backup: crate::values::Backup,
+    pub backup: settings::Backup,
     /// The settings of `restore`.
     pub restore: Restore,
     /// The settings of `initSql`.
@@ -194,7 +184,7 @@ impl Topology {
     pub(crate) fn plain_upload(&self) -> Option<&'static str> {
         let (setting, place) = self.backup.uploads.first()?;
         let stays = matches!(place, Place::File(file) if lies_in(file.dir.as_str(), self.voters.pod.data_path));
-        (self.settings.backup_values.scheduled.encryption.is_some() && !stays).then_some(*setting)
+        (self.settings.backup.scheduled.encryption.is_some() && !stays).then_some(*setting)
     }
 
     /// Resolves values into a cluster.
@@ -206,7 +196,7 @@ impl Topology {
     /// ```
     /// use rqchart_core::release::{ChartInfo, KubeVersion, Release};
     /// use rqchart_core::topology::{Role, Topology};
-    /// use rqchart_core::settings::latest::Values;
+    /// use rqchart_core::settings::Values;
     ///
     /// let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
     /// let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
@@ -269,11 +259,7 @@ impl Topology {
             patches: values.patches,
             settings: Settings {
                 readers: values.readers,
-                #[expect(deprecated)]
-                backups: freeze(&values.backup),
-                #[expect(deprecated)]
-                backup: freeze_twice(&values.backup),
-                backup_values: values.backup,
+                backup: values.backup,
                 restore: values.restore,
                 init_sql: values.init_sql,
                 extensions: values.rqlite.extensions,

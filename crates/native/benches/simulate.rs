@@ -4,7 +4,7 @@ use divan::{Bencher, black_box};
 use rqchart::Chart;
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::schema;
-use rqchart_core::simulate::{Simulator, builtin, lint};
+use rqchart_core::simulate::{Simulator, builtin, single_faults};
 use rqchart_core::topology::Topology;
 
 fn main() {
@@ -38,5 +38,5 @@ fn two_faults(replicas: u32) {
 #[divan::bench]
 fn lint_of_3(bencher: Bencher<'_, '_>) {
     let topology = topology(3);
-    bencher.bench_local(|| black_box(lint(&Simulator::of(&topology))));
+    bencher.bench_local(|| black_box(single_faults(&Simulator::of(&topology))));
 }

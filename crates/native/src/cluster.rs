@@ -20,12 +20,11 @@ mod resource_list;
 mod results;
 pub mod stream;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::internal::CHART_KEY;
 use serde_json::Value;
 
 use crate::chart::{NamedChart, reference};
-use crate::compat::diagnostics;
 use crate::findings::{has_error, is_readable};
 use crate::values::{self, Layer};
 use crate::{Document, Error, Input, Operation, Renderer, Target};
@@ -87,8 +86,6 @@ pub struct RenderedCluster {
     pub documents: Vec<Document>,
     /// The findings. Their paths begin at the root of the object: `/spec/replicas`.
     pub findings: Vec<Finding>,
-    /// The same, without their rules and corrections.
-    pub diagnostics: Vec<Diagnostic>,
     renderer: Renderer,
 }
 
@@ -100,14 +97,12 @@ impl RenderedCluster {
     }
 
     fn unreadable(findings: Vec<Finding>, renderer: &Renderer) -> Self {
-        let diagnostics = diagnostics(&findings);
         Self {
             name: String::new(),
             namespace: String::new(),
             values: Value::Null,
             documents: Vec::new(),
             findings,
-            diagnostics,
             renderer: renderer.clone(),
         }
     }
@@ -147,7 +142,7 @@ impl<'a> Clusters<'a> {
         let name = object.name().map(str::to_owned).or_else(|| self.name.clone());
         let namespace = object.namespace().map(str::to_owned).or_else(|| self.namespace.clone());
         let place = self.check_place(&object, name.as_deref(), namespace.as_deref());
-        let mut findings: Vec<_> = object.check().into_iter().chain(place).map(Finding::from).collect();
+        let mut findings: Vec<_> = object.check().into_iter().chain(place).collect();
 
         let default = Target::default();
         let target = Target {
@@ -181,7 +176,6 @@ impl<'a> Clusters<'a> {
             namespace: namespace.unwrap_or_default(),
             values: values.into_values(),
             documents: if has_error(&findings) { Vec::new() } else { rendered.documents },
-            diagnostics: diagnostics(&findings),
             findings,
             renderer: renderer.clone(),
         })
@@ -198,21 +192,21 @@ impl<'a> Clusters<'a> {
     }
 
     /// Checks that the name and the namespace are known, and that the namespace is that of the release.
-    fn check_place(&self, object: &Envelope<'_>, name: Option<&str>, namespace: Option<&str>) -> Vec<Diagnostic> {
+    fn check_place(&self, object: &Envelope<'_>, name: Option<&str>, namespace: Option<&str>) -> Vec<Finding> {
         let mut findings = Vec::new();
         if name.is_none() {
-            let finding = Diagnostic::error(Code::MissingKey, "/metadata/name", "the cluster has no name");
+            let finding = Finding::error(Code::MissingKey, "/metadata/name", "the cluster has no name");
             findings.push(object.locate(finding.with_hint("set metadata.name")));
         }
         match (namespace, &self.namespace) {
             (None, _) => {
                 let message = "the namespace is unknown, but the manifests contain addresses with it";
-                let finding = Diagnostic::error(Code::MissingKey, "/metadata/namespace", message);
+                let finding = Finding::error(Code::MissingKey, "/metadata/namespace", message);
                 findings.push(object.locate(finding.with_hint("set metadata.namespace")));
             }
             (Some(own), Some(release)) if own != release && !self.allows_other_namespaces => {
                 let message = format!("the cluster is in the namespace {own:?}, but the release is in {release:?}");
-                let finding = Diagnostic::error(Code::Contradiction, "/metadata/namespace", message);
+                let finding = Finding::error(Code::Contradiction, "/metadata/namespace", message);
                 findings.push(object.locate(finding.with_hint(format!("write {release}, or remove the namespace"))));
             }
             _ => {}

@@ -86,9 +86,6 @@ pub struct SettingEffect {
     pub sentence: String,
 }
 
-#[doc(hidden)]
-pub use crate::compat::diff::*;
-
 /// Compares what two sets of values render. Returns `None` if one of them is invalid.
 ///
 /// # Errors

@@ -4,7 +4,7 @@ use std::fmt;
 
 /// A broken chart, which cannot be rendered.
 ///
-/// A mistake in the values is never an `Error`, but a [`Diagnostic`](rqchart_core::diagnostic::Diagnostic).
+/// A mistake in the values is never an `Error`, but a [`Finding`](rqchart_core::diagnostic::Finding).
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Error {

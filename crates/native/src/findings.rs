@@ -2,7 +2,8 @@
 
 mod quotes;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, MAX_FINDINGS};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Finding, MAX_FINDINGS};
 use rqchart_core::schema::Reference;
 
 use crate::values::{Merged, secrets, too_many_findings};
@@ -14,21 +15,20 @@ const DISK_SIZE: &str = "/storage/size";
 /// Whether all of the text could be read. If not, findings about the rest would mislead.
 pub fn is_readable(merged: &Merged<'_>) -> bool {
     let unreadable = [Code::InvalidUtf8, Code::YamlSyntax, Code::YamlLimit, Code::NotAMapping, Code::SetSyntax];
-    !merged.diagnostics().iter().any(|finding| finding.is_error() && unreadable.contains(&finding.code))
+    !merged.findings().iter().any(|finding| finding.is_error() && unreadable.contains(&finding.code))
 }
 
 /// Locates a finding: where the value that it is about was written, and which values that one replaced.
-pub fn locate<F: AsMut<Diagnostic>>(mut whole: F, merged: &Merged<'_>) -> F {
-    let finding = whole.as_mut();
+pub fn locate(mut finding: Finding, merged: &Merged<'_>) -> Finding {
     let location = match finding.code {
-        _ if finding.path.is_empty() => return whole, // it may have a place in a file of the chart
+        _ if finding.path.is_empty() => return finding, // it may have a place in a file of the chart
         Code::UnknownKey | Code::InvalidName => merged.locate_key(&finding.path),
         Code::InvalidQuantity if is_outgrown_default(&finding.path, merged) => merged.locate(DISK_SIZE),
         _ => merged.locate(&finding.path),
     };
     finding.overrides = if location.is_some() { merged.overridden(&finding.path) } else { Vec::new() };
     finding.location = location;
-    whole
+    finding
 }
 
 /// Whether a size that must hold backups still has its default. Then the disk that the user has set is the cause.
@@ -39,41 +39,41 @@ fn is_outgrown_default(path: &str, merged: &Merged<'_>) -> bool {
 }
 
 /// Locates findings, adds those about the text itself, and returns all in the order of the text.
-pub fn locate_all(findings: Vec<Diagnostic>, merged: &Merged<'_>) -> Vec<Diagnostic> {
+pub(crate) fn locate_all(findings: Vec<Finding>, merged: &Merged<'_>) -> Vec<Finding> {
     let located = limited(findings).into_iter().map(|finding| locate(finding, merged));
-    sort_by_location(limited(merged.diagnostics().iter().cloned().chain(located).collect()))
+    sort_by_location(limited(merged.findings().iter().cloned().chain(located).collect()))
 }
 
 /// Whether a finding stops rendering.
-pub fn has_error(findings: &[impl AsRef<Diagnostic>]) -> bool {
-    findings.iter().any(|finding| finding.as_ref().is_error())
+pub fn has_error(findings: &[Finding]) -> bool {
+    findings.iter().any(Finding::is_error)
 }
 
 /// Keeps [`MAX_FINDINGS`], errors first. Without an error all stay, because each warning can decide an exit code.
-pub(crate) fn limited<F: AsRef<Diagnostic> + From<Diagnostic>>(findings: Vec<F>) -> Vec<F> {
+pub(crate) fn limited(findings: Vec<Finding>) -> Vec<Finding> {
     if findings.len() <= MAX_FINDINGS || !has_error(&findings) {
         return findings;
     }
     // Joined lists may have been cut already.
     let (errors, warnings): (Vec<_>, Vec<_>) =
-        findings.into_iter().filter(|it| !marks_cut(it.as_ref())).partition(|it| it.as_ref().is_error());
-    errors.into_iter().chain(warnings).take(MAX_FINDINGS).chain([too_many_findings().into()]).collect()
+        findings.into_iter().filter(|it| !marks_cut(it)).partition(Finding::is_error);
+    errors.into_iter().chain(warnings).take(MAX_FINDINGS).chain([too_many_findings()]).collect()
 }
 
 /// Whether a finding of a long list stands for those that were cut off. Other limits have a place in the values.
-fn marks_cut(finding: &Diagnostic) -> bool {
+fn marks_cut(finding: &Finding) -> bool {
     finding.code == Code::YamlLimit && finding.path.is_empty() && finding.location.is_none()
 }
 
 /// Sorts findings by source, line and column. Findings without a location come last.
-pub(crate) fn sort_by_location<F: AsRef<Diagnostic>>(mut findings: Vec<F>) -> Vec<F> {
+pub(crate) fn sort_by_location(mut findings: Vec<Finding>) -> Vec<Finding> {
     let mut sources: Vec<String> = Vec::new();
-    for location in findings.iter().filter_map(|finding| finding.as_ref().location.as_ref()) {
+    for location in findings.iter().filter_map(|finding| finding.location.as_ref()) {
         if !sources.contains(&location.source) {
             sources.push(location.source.clone());
         }
     }
-    findings.sort_by_cached_key(|finding| match &finding.as_ref().location {
+    findings.sort_by_cached_key(|finding| match &finding.location {
         Some(at) => (sources.iter().position(|source| *source == at.source).unwrap_or(0), at.line, at.column),
         None => (usize::MAX, 0, 0),
     });
@@ -81,14 +81,14 @@ pub(crate) fn sort_by_location<F: AsRef<Diagnostic>>(mut findings: Vec<F>) -> Ve
 }
 
 /// Removes secrets from messages and from the lines that findings show, because reports are kept in logs.
-pub(crate) fn hide_secrets(findings: &mut [impl AsMut<Diagnostic>], merged: &Merged<'_>) {
+pub(crate) fn hide_secrets(findings: &mut [Finding], merged: &Merged<'_>) {
     if findings.is_empty() {
         return;
     }
     let secrets = secrets::find(merged.values(), Reference::built_in());
     let mask = merged.mask(&secrets);
     let is_unreadable = !is_readable(merged);
-    for finding in findings.iter_mut().map(AsMut::as_mut) {
+    for finding in findings {
         if finding.code == Code::AmbiguousScalar && secrets.contains(&finding.path) {
             "YAML 1.1 and YAML 1.2 read this differently".clone_into(&mut finding.message);
             finding.hint = Some("put it in quotes".to_owned());
@@ -107,7 +107,7 @@ pub(crate) fn hide_secrets(findings: &mut [impl AsMut<Diagnostic>], merged: &Mer
 }
 
 /// Returns the message of a finding about an object, after its field if it has one.
-pub(crate) fn with_field(finding: &Diagnostic) -> String {
+pub(crate) fn with_field(finding: &Finding) -> String {
     if finding.path.is_empty() {
         finding.message.clone()
     } else {
@@ -181,7 +181,7 @@ mod tests {
             let secrets = ["hidden", "hid:den", "471", "313"]; // 0471 in octal
             assert!(!secrets.iter().any(|secret| text.contains(secret)), "{text}");
         }
-        let at = found(&[Layer::SetString("auth.probePassword=hid:den")]).remove(0).diagnostic.location.unwrap();
+        let at = found(&[Layer::SetString("auth.probePassword=hid:den")]).remove(0).location.unwrap();
         assert_eq!((at.column, at.length, &*at.text), (20, 7, "auth.probePassword=*******"));
     }
 }

@@ -3,7 +3,7 @@
 mod global_values;
 mod unfinished_values;
 
-use rqchart_core::diagnostic::{Diagnostic, Finding};
+use rqchart_core::diagnostic::Finding;
 use rqchart_core::release::{ChartInfo, Release};
 use rqchart_core::rules::elsewhere::REMOVED_DEFAULTS;
 use rqchart_core::simulate::{self, Scenario, Simulator};
@@ -15,7 +15,6 @@ use crate::target::Target;
 use crate::values::{self, Layer, Merged, secrets};
 use crate::{Error, Operation, Rendered, Renderer};
 
-pub use crate::compat::input::*;
 pub use crate::findings::{has_error, is_readable, locate};
 
 /// A chart, a release and layers of values: what one rendering needs.
@@ -106,7 +105,7 @@ pub const CHART_VALUES: &str = "the chart's values.yaml";
 /// Those of `operation`.
 pub fn run(
     merged: &Merged<'_>,
-    release: Result<Release, Vec<Diagnostic>>,
+    release: Result<Release, Vec<Finding>>,
     chart: &ChartInfo,
     operation: impl FnOnce(&Value, &Release) -> Result<Rendered, Error>,
 ) -> Result<Rendered, Error> {
@@ -116,7 +115,7 @@ pub fn run(
     };
     let mut rendered =
         if is_readable(merged) { operation(merged.values(), &release)? } else { Rendered::failed(Vec::new()) };
-    let mut findings: Vec<_> = merged.diagnostics().iter().cloned().map(Finding::from).collect();
+    let mut findings: Vec<_> = merged.findings().iter().cloned().collect();
     // A value that is ambiguous as text has its finding already: judging its meaning would add a second one.
     let ambiguous: Vec<_> = findings.iter().map(|finding| (finding.path.clone(), finding.is_error())).collect();
     // A warning can't stand for an error, because nothing is rendered then.
@@ -124,7 +123,7 @@ pub fn run(
         ambiguous.iter().any(|(path, is_error)| *path == finding.path && (*is_error || !finding.is_error()))
     };
     let is_new = |finding: &Finding| finding.path.is_empty() || !is_known(finding);
-    let found = release_findings.into_iter().map(Finding::from).chain(limited(std::mem::take(&mut rendered.findings)));
+    let found = release_findings.into_iter().chain(limited(std::mem::take(&mut rendered.findings)));
     let with_location = |finding: Finding| if finding.location.is_some() { finding } else { locate(finding, merged) };
     findings.extend(found.filter(is_new).map(with_location));
     findings.extend(global_values::check(merged.values()).into_iter().map(|finding| locate(finding, merged)));
@@ -149,14 +148,14 @@ fn placeholder(chart: &ChartInfo) -> Release {
 }
 
 /// Reads a scenario for a cluster. Its findings are located in the text; with an error among them there is no scenario.
-pub fn scenario(merged: &Merged<'_>, simulator: &Simulator) -> (Option<Scenario>, Vec<Diagnostic>) {
+pub fn scenario(merged: &Merged<'_>, simulator: &Simulator) -> (Option<Scenario>, Vec<Finding>) {
     let (scenario, findings) = match is_readable(merged).then(|| simulate::read(merged.values(), simulator)) {
         Some(Ok(scenario)) => (Some(scenario), Vec::new()),
         Some(Err(findings)) => (None, findings),
         None => (None, Vec::new()),
     };
     let findings = locate_all(findings, merged);
-    (scenario.filter(|_| !findings.iter().any(Diagnostic::is_error)), findings)
+    (scenario.filter(|_| !findings.iter().any(Finding::is_error)), findings)
 }
 
 /// Whether a layer contains secrets.

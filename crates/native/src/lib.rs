@@ -89,7 +89,6 @@
 mod application;
 pub mod chart;
 pub mod cluster;
-mod compat;
 pub mod diff;
 mod document;
 mod error;
@@ -114,7 +113,7 @@ mod target;
 pub mod values;
 
 pub use rqchart_core;
-pub use rqchart_core::diagnostic::{Diagnostic, Finding, Findings};
+pub use rqchart_core::diagnostic::{Finding, Findings};
 
 pub use application::Application;
 #[doc(inline)]
@@ -122,8 +121,6 @@ pub use chart::Chart;
 #[cfg(feature = "package")]
 #[doc(inline)]
 pub use chart::archive;
-#[expect(deprecated)]
-pub use compat::rendering::Rendering;
 pub use document::Document;
 pub use error::Error;
 pub use input::Input;
@@ -145,9 +142,6 @@ pub mod internal;
 pub mod uploads;
 #[doc(hidden)]
 pub use {diff::origins, install::connect, render::context};
-
-#[doc(hidden)]
-pub use compat::{modules::*, schedule};
 
 /// Writes JSON as a YAML document, formatted like the rendered manifests. Ends with a line break.
 pub fn yaml_document(object: &serde_json::Value) -> String {

@@ -23,7 +23,7 @@ use base64::prelude::{BASE64_URL_SAFE_NO_PAD as BASE64, Engine as _};
 use flate2::Compression;
 use flate2::read::DeflateDecoder;
 use flate2::write::DeflateEncoder;
-use rqchart_core::diagnostic::{Code, Diagnostic, dotted, is_within};
+use rqchart_core::diagnostic::{Code, Finding, dotted, is_within};
 use rqchart_core::internal::{CHART_KEY, CUSTOM, remove_chart_key};
 use rqchart_core::release::KubeVersion;
 use rqchart_core::schema::Reference;
@@ -93,7 +93,7 @@ impl State {
     }
 
     /// Returns a warning that names the omitted secrets which `values` doesn't set either.
-    pub fn finding(&self, values: &Value) -> Option<Diagnostic> {
+    pub fn finding(&self, values: &Value) -> Option<Finding> {
         let missing: Vec<_> = self.omitted.iter().filter(|path| values.pointer(path).is_none()).collect();
         let named: Vec<_> = missing.iter().take(MAX_NAMED_SECRETS).map(|path| dotted(path)).collect();
         let more = match missing.len() - named.len() {
@@ -101,7 +101,7 @@ impl State {
             more => format!(" and {more} more"),
         };
         let message = format!("links contain no secrets; these are missing: {}{more}", named.join(", "));
-        let finding = Diagnostic::warning(Code::LeftOut, "", message);
+        let finding = Finding::warning(Code::LeftOut, "", message);
         (!named.is_empty()).then(|| finding.with_hint("set them, or use a Secret that exists"))
     }
 }
@@ -137,7 +137,7 @@ pub struct Shared {
 ///
 /// assert_eq!(open("v=9").unwrap_err().code.name(), "invalid-link");
 /// ```
-pub fn share(release: &Target, values: &Value) -> Result<Shared, Box<Diagnostic>> {
+pub fn share(release: &Target, values: &Value) -> Result<Shared, Box<Finding>> {
     compress(unpacked(release, values)?)
 }
 
@@ -159,7 +159,7 @@ impl Sharing<'_> {
     /// # Errors
     ///
     /// If the values are too large for a link.
-    pub fn share(self, release: &Target, values: &Value) -> Result<(Shared, Vec<OwnText>), Box<Diagnostic>> {
+    pub fn share(self, release: &Target, values: &Value) -> Result<(Shared, Vec<OwnText>), Box<Finding>> {
         let (unpacked, texts) = self.unpacked(release, values)?;
         let mut shared = compress(unpacked)?;
         if let Some(chart) = self.chart {
@@ -168,7 +168,7 @@ impl Sharing<'_> {
         Ok((shared, texts))
     }
 
-    fn unpacked(self, release: &Target, values: &Value) -> Result<(Unpacked, Vec<OwnText>), Box<Diagnostic>> {
+    fn unpacked(self, release: &Target, values: &Value) -> Result<(Unpacked, Vec<OwnText>), Box<Finding>> {
         let mut values = values.clone();
         let (mut texts, mut omitted) = (Vec::new(), Vec::new());
         if let Some(chart) = self.chart {
@@ -190,16 +190,6 @@ impl Sharing<'_> {
     }
 }
 
-/// Makes a link that names a chart of your own. Of the chart's own values, it has only those that can't be secrets.
-///
-/// # Errors
-///
-/// If the values are too large for a link.
-#[doc(hidden)] // released
-pub fn share_for(chart: &Chart, release: &Target, values: &Value) -> Result<Shared, Box<Diagnostic>> {
-    Ok(Sharing { chart: Some(chart), ..Sharing::default() }.share(release, values)?.0)
-}
-
 /// Returns how a link names a chart.
 #[doc(hidden)] // for the page's engine
 pub fn chart_id(chart: &Chart) -> String {
@@ -211,13 +201,13 @@ pub fn chart_id(chart: &Chart) -> String {
 /// # Errors
 ///
 /// A finding `invalid-link`.
-pub fn chart(link: &str) -> Result<Option<String>, Box<Diagnostic>> {
+pub fn chart(link: &str) -> Result<Option<String>, Box<Finding>> {
     let is_name =
         |id: &str| id.len() <= MAX_NAME && id.chars().all(|c| c.is_ascii_alphanumeric() || "@-_.+".contains(c));
     find_part(link, CHART)?.map(|id| if is_name(&id) && id.contains('@') { Ok(id) } else { Err(damaged()) }).transpose()
 }
 
-fn compress(Unpacked { json, omitted }: Unpacked) -> Result<Shared, Box<Diagnostic>> {
+fn compress(Unpacked { json, omitted }: Unpacked) -> Result<Shared, Box<Finding>> {
     let mut encoder = DeflateEncoder::new(Vec::new(), Compression::best());
     encoder.write_all(json.as_bytes()).expect("writing to memory does not fail");
     let deflated = encoder.finish().expect("writing to memory does not fail");
@@ -241,11 +231,11 @@ pub struct Unpacked {
 /// # Errors
 ///
 /// If the values are too large for a link.
-pub fn unpacked(release: &Target, values: &Value) -> Result<Unpacked, Box<Diagnostic>> {
+pub fn unpacked(release: &Target, values: &Value) -> Result<Unpacked, Box<Finding>> {
     Ok(Sharing::default().unpacked(release, values)?.0)
 }
 
-fn state_of(release: &Target, mut values: Value, omitted: Vec<String>) -> Result<Unpacked, Box<Diagnostic>> {
+fn state_of(release: &Target, mut values: Value, omitted: Vec<String>) -> Result<Unpacked, Box<Finding>> {
     // A template may write a chart's own values in their order.
     let custom = values.get_mut(CUSTOM).map(Value::take);
     values.sort_all_objects();
@@ -277,12 +267,12 @@ fn state_of(release: &Target, mut values: Value, omitted: Vec<String>) -> Result
 /// let deflated = [&[1, 25, 0, 230, 255], unpacked.json.as_bytes()].concat(); // one block without compression
 /// assert_eq!(open(&packed(&unpacked.json, &deflated).unwrap()).unwrap().values["replicas"], 5);
 /// ```
-pub fn packed(json: &str, deflated: &[u8]) -> Result<String, Box<Diagnostic>> {
+pub fn packed(json: &str, deflated: &[u8]) -> Result<String, Box<Finding>> {
     let link = if json == "{}" { "v=1".to_owned() } else { format!("v=1,{STATE}{}", BASE64.encode(deflated)) };
     if link.len() > MAX_LINK { Err(too_large()) } else { Ok(link) }
 }
 
-fn too_large() -> Box<Diagnostic> {
+fn too_large() -> Box<Finding> {
     error("the values are too large for a link", "share the values file instead")
 }
 
@@ -333,7 +323,7 @@ pub fn with_scenario(link: &str, scenario: &Value) -> String {
 /// assert_eq!(scenario(&link).unwrap().unwrap()["name"], "mine");
 /// assert_eq!((open(&link), scenario("v=1")), (open("v=1"), Ok(None)));
 /// ```
-pub fn scenario(link: &str) -> Result<Option<Value>, Box<Diagnostic>> {
+pub fn scenario(link: &str) -> Result<Option<Value>, Box<Finding>> {
     let Some(text) = find_part(link, SCENARIO)? else { return Ok(None) };
     let json = BASE64.decode(text).ok().and_then(|json| serde_json::from_slice(&json).ok());
     json.map(Some).ok_or_else(damaged)
@@ -344,7 +334,7 @@ pub fn scenario(link: &str) -> Result<Option<Value>, Box<Diagnostic>> {
 /// # Errors
 ///
 /// A finding `invalid-link`, if the link is incomplete, changed, too long or of another version.
-pub fn open(link: &str) -> Result<State, Box<Diagnostic>> {
+pub fn open(link: &str) -> Result<State, Box<Finding>> {
     let Some(text) = find_part(link, STATE)? else { return Ok(State::default()) };
     let deflated = BASE64.decode(text).map_err(|_| damaged())?;
     let mut json = Vec::new();
@@ -363,7 +353,7 @@ pub fn open(link: &str) -> Result<State, Box<Diagnostic>> {
 }
 
 /// Checks a link's version and the names of its parts, and returns the part with a prefix.
-fn find_part(link: &str, prefix: &str) -> Result<Option<String>, Box<Diagnostic>> {
+fn find_part(link: &str, prefix: &str) -> Result<Option<String>, Box<Finding>> {
     let link = link.trim();
     let link = decoded(link.split_once('#').map_or(link, |(_, link)| link));
     if link.len() > MAX_LINK {
@@ -396,23 +386,23 @@ fn decoded(link: &str) -> String {
 }
 
 /// Whoever opens a link can't see that it would choose files on their machine, or a stranger's registry.
-fn refuse_chart(named: &Value) -> Result<(), Box<Diagnostic>> {
+fn refuse_chart(named: &Value) -> Result<(), Box<Finding>> {
     if named.is_null() {
         return Ok(());
     }
     Err(error("a link can't have the key `chart`", "open the chart's package in the configurator, and share its link"))
 }
 
-fn damaged() -> Box<Diagnostic> {
+fn damaged() -> Box<Finding> {
     invalid("the link is incomplete or was changed")
 }
 
-fn invalid(message: &str) -> Box<Diagnostic> {
+fn invalid(message: &str) -> Box<Finding> {
     error(message, "copy the whole link again")
 }
 
-fn error(message: impl Into<String>, hint: &str) -> Box<Diagnostic> {
-    Box::new(Diagnostic::error(Code::InvalidLink, "", message).with_hint(hint))
+fn error(message: impl Into<String>, hint: &str) -> Box<Finding> {
+    Box::new(Finding::error(Code::InvalidLink, "", message).with_hint(hint))
 }
 
 #[cfg(test)]

@@ -18,7 +18,7 @@ use crate::{Chart, Document, Input, Manifest, Operation, Rendered, Renderer, Tar
 /// | --- | --- |
 /// | `&str` | the text of a values file |
 /// | [`Value`](serde_json::Value) | the same as JSON |
-/// | [`&Values`](rqchart_core::settings::latest::Values) | the same as Rust structs |
+/// | [`&Values`](rqchart_core::settings::Values) | the same as Rust structs |
 /// | `&[Layer]` | several files and `--set` flags, merged as Helm does: see [`Layer`](crate::values::Layer) |
 /// | [`Merged`] | the result of [`values::file`](crate::values::file()) or [`values::merge`](crate::values::merge()) |
 ///

@@ -24,8 +24,6 @@ use rqchart_core::plan::{ObjectChange, ObjectRef};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-#[doc(hidden)]
-pub use crate::compat::{schedule, stream};
 pub use read::{is_manifests, parse, parse_files, parse_text};
 pub(crate) use read::{list_items, manifest, read_files};
 pub(crate) use references::{has_host, named_objects, needed_by, needed_objects, reads_key, used_objects, visit};

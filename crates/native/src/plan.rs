@@ -48,8 +48,6 @@ use crate::releases::{parts, roles};
 use application::ApplicationChange;
 use read::{defaults, normalize};
 
-#[doc(hidden)]
-pub use crate::compat::stream;
 #[doc(no_inline)]
 pub use rqchart_core::plan::{ConsequenceKind, Plan, PlanVerdict, Sources};
 

@@ -20,7 +20,7 @@ use std::sync::Arc;
 use rqchart_core::diagnostic::Finding;
 use rqchart_core::internal::{CHART_KEY, remove_chart_key};
 use rqchart_core::release::{ChartInfo, Release};
-use rqchart_core::settings::latest::Values;
+use rqchart_core::settings::Values;
 use rqchart_core::simulate::{self, Simulator};
 use rqchart_core::topology::Topology;
 use rqchart_core::{rules, schema};
@@ -157,7 +157,7 @@ impl Stages for BuiltIn {
         }
         match objects::parse(documents) {
             Ok(manifests) => check::findings_with(&manifests, job.topology, job.custom, operation),
-            Err(findings) => findings.into_iter().map(Finding::from).collect(),
+            Err(findings) => findings,
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Where values are installed: the release's name, its namespace and the cluster, as the user wrote them.
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::release::{ApiVersions, ChartInfo, KubeVersion, Release};
 use rqchart_core::settings::ApiVersion;
 use schemars::JsonSchema;
@@ -70,7 +70,7 @@ impl Target {
     /// target.kube_version = Some("new".to_owned());
     /// assert_eq!(target.check(Chart::embedded().info()).unwrap_err()[0].code.name(), "invalid-value");
     /// ```
-    pub fn check(&self, chart: &ChartInfo) -> Result<Release, Vec<Diagnostic>> {
+    pub fn check(&self, chart: &ChartInfo) -> Result<Release, Vec<Finding>> {
         let (versions, mut findings) = match self.versions() {
             Ok(versions) => (versions, Vec::new()),
             Err(findings) => ((KubeVersion::DEFAULT, ApiVersions::default()), findings),
@@ -89,7 +89,7 @@ impl Target {
     /// # Errors
     ///
     /// A finding for each version that is invalid.
-    pub fn versions(&self) -> Result<(KubeVersion, ApiVersions), Vec<Diagnostic>> {
+    pub fn versions(&self) -> Result<(KubeVersion, ApiVersions), Vec<Finding>> {
         let mut findings = Vec::new();
         let kube_version = self.kube_version.as_ref().map_or(Ok(KubeVersion::DEFAULT), |text| text.parse());
         let kube_version = kube_version.unwrap_or_else(|invalid| {
@@ -101,7 +101,7 @@ impl Target {
             if let Some(version) = ApiVersion::new(text.as_str()) {
                 api_versions.push(version);
             } else {
-                let finding = Diagnostic::error(Code::InvalidValue, "", format!("{text:?} is not an API version"));
+                let finding = Finding::error(Code::InvalidValue, "", format!("{text:?} is not an API version"));
                 findings.push(finding.with_hint("write one such as apps/v1"));
             }
         }

@@ -6,7 +6,7 @@ use std::cell::LazyCell;
 use std::collections::HashMap;
 
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::rules::elsewhere::SHARED_BACKUPS;
 use rqchart_core::topology::{Topology, flag_name};
 use serde_json::Value;
@@ -168,8 +168,8 @@ impl Upload {
             ("overwrites the only backup", "use another path for each cluster")
         };
         let message = format!("uploading to {} {effect} of", destination.path);
-        let finding = Diagnostic::warning(Code::NameClash, path, message).with_hint(hint);
-        Self { destination, finding: Finding::from(finding).with_rule(&SHARED_BACKUPS) }
+        let finding = Finding::warning(Code::NameClash, path, message).with_hint(hint);
+        Self { destination, finding: finding.with_rule(&SHARED_BACKUPS) }
     }
 
     /// Returns the uploads of a release, located in its values.

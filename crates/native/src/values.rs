@@ -1,6 +1,6 @@
 //! Reads values files and `--set` flags, merges them as Helm does, and edits the text of values files.
 //!
-//! In: [`Layer`]s of text. Out: [`Merged`], one JSON object whose values can be located in that text, with a [`Diagnostic`]
+//! In: [`Layer`]s of text. Out: [`Merged`], one JSON object whose values can be located in that text, with a [`Finding`]
 //! for each mistake in the text. What the settings mean is not known here.
 //!
 //! Files win over each other from left to right. Flags win over files, in this order whatever the command line has:
@@ -40,10 +40,8 @@ pub(crate) mod yaml_text;
 
 use std::ops::Range;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Location};
+use rqchart_core::diagnostic::{Code, Finding, Location};
 
-#[doc(hidden)]
-pub use crate::compat::open_file::OpenFile;
 pub(crate) use edit::{Outline, clear, comments, keep, remove_value, set_value};
 pub use edit::{Refusal, edit, edit_then, move_then};
 pub(crate) use findings::too_many_findings;
@@ -53,7 +51,7 @@ pub use set_file::set_file_paths;
 pub(crate) use text::quoted_length;
 
 use cursor::Cursor;
-use findings::{Findings, ParseError};
+use findings::{Collector, ParseError};
 use merge::Merger;
 use set::{Assignments, ValueSyntax};
 use source::{Source, SourceSpan, saturating_u32};
@@ -66,7 +64,7 @@ use source::{Source, SourceSpan, saturating_u32};
 /// # use rqchart::values::{Layer, merge};
 /// let file = Layer::File { name: "values.yaml", text: b"storage:\n  size: 1Gi\n" };
 /// let merged = merge(&[Layer::Set("replicas=3,storage.size=10Gi"), file]);
-/// assert!(merged.diagnostics().is_empty());
+/// assert!(merged.findings().is_empty());
 /// assert_eq!(merged.values().to_string(), r#"{"storage":{"size":"10Gi"},"replicas":3}"#);
 /// assert_eq!(merged.locate("/storage/size").unwrap().source, "--set");
 /// assert_eq!(merged.overridden("/storage/size")[0].source, "values.yaml");
@@ -91,7 +89,7 @@ pub fn merge<'a>(layers: &[Layer<'a>]) -> Merged<'a> {
 ///
 /// ```
 /// let values = rqchart::values::file("values.yaml", b"replicas: yes\n");
-/// assert_eq!(values.diagnostics()[0].code.name(), "ambiguous-scalar");
+/// assert_eq!(values.findings()[0].code.name(), "ambiguous-scalar");
 /// ```
 pub fn file<'a>(name: &str, text: &'a [u8]) -> Merged<'a> {
     let source = Source::new(name.to_owned(), decode::decode(text).unwrap_or_default());
@@ -106,7 +104,7 @@ pub(crate) fn document<'a>(name: &str, text: &'a str) -> Merged<'a> {
             merger.merge_document(document);
         }
         if let Some(second) = documents.next() {
-            let finding = Diagnostic::error(Code::UnsupportedYaml, "", "another document begins here");
+            let finding = Finding::error(Code::UnsupportedYaml, "", "another document begins here");
             merger.findings.add(finding.with_hint("write `---` on a line of its own between documents"), second.span);
         }
     })
@@ -114,14 +112,14 @@ pub(crate) fn document<'a>(name: &str, text: &'a str) -> Merged<'a> {
 
 /// Runs `merge`, and locates its findings.
 fn merge_sources<'a>(sources: Vec<Source<'a>>, merge: impl FnOnce(&mut Merger<'_, '_>, &[Source<'a>])) -> Merged<'a> {
-    let mut findings = Findings::default();
+    let mut findings = Collector::default();
     let mut merger = Merger::new(&sources, &mut findings);
     merge(&mut merger, &sources);
     merger.report_gaps();
     let Merger { mut root, removed, .. } = merger;
     let values = root.take_value();
-    let diagnostics = findings.locate(&sources);
-    Merged { values, diagnostics, root, removed, sources }
+    let findings = findings.locate(&sources);
+    Merged { values, findings, root, removed, sources }
 }
 
 /// Merges one layer into the values so far. `text` is the layer's text, and `source` the index of its source.

@@ -1,7 +1,5 @@
 //! What programs can rely on: the same result for each kind of input, one error with all mistakes, and threads.
 
-#![expect(deprecated, reason = "released programs use these items")]
-
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::thread;
@@ -9,13 +7,12 @@ use std::thread;
 use proptest::prelude::*;
 use rqchart::values::{Layer, Merged};
 use rqchart::{
-    Chart, Diagnostic, Document, Error, Findings, Input, Manifest, Manifests, Renderer, Rendering, Target, chart,
-    render,
+    Chart, Document, Error, Finding, Findings, Input, Manifest, Manifests, Rendered, Renderer, Target, chart, render,
 };
 use rqchart_core::diagnostic::Correction;
 use rqchart_core::plan::Plan;
 use rqchart_core::release::{KubeVersion, Release};
-use rqchart_core::settings::latest::Values;
+use rqchart_core::settings::Values;
 use rqchart_core::simulate::{Scenario, Simulator, Trace};
 use rqchart_core::topology::Topology;
 use rqchart_core::{schema, summary::Summary};
@@ -29,7 +26,7 @@ fn is_unwind_safe<T: UnwindSafe + RefUnwindSafe>() {}
 #[test]
 fn types_can_be_shared_copied_and_logged() {
     is_shareable::<(Chart, Renderer, Input<'_>, Target, Merged<'_>, Layer<'_>)>();
-    is_shareable::<(Manifests, Manifest, Document, Rendering, Findings, Diagnostic, Error)>();
+    is_shareable::<(Manifests, Manifest, Document, Rendered, Findings, Finding, Error)>();
     is_shareable::<(Values, Release, KubeVersion, Topology, Plan, Summary)>();
     is_shareable::<(Simulator, Scenario, Trace)>();
     is_unwind_safe::<Findings>();
@@ -86,10 +83,8 @@ fn errors_and_warnings_keep_their_rule_and_correction() {
     let errors = render("storage: {siz: 1Gi}", &Target::default()).unwrap_err();
     assert_eq!(errors.details()[0].correction, Some(Correction::Key("size".into())));
 
-    // As a list of diagnostics, it is compared and serialized without them.
-    let plain = Findings::from(errors.to_vec());
-    assert_eq!((&plain.details()[0].diagnostic, &plain.details()[0].correction), (&errors[0], &None));
-    assert_eq!((&errors, json!(errors)), (&plain, json!(errors.to_vec())));
+    assert_eq!(json!(errors)[0]["correction"], json!({ "key": "size" }));
+    assert_eq!(json!(render("replicas: 4", &Target::default()).unwrap().warnings)[0]["rule"], "voter-count");
 }
 
 #[test]
@@ -143,7 +138,7 @@ proptest! {
     fn any_text_gives_objects_or_mistakes(text in changed_examples()) {
         match render(&text, &Target::default()) {
             Ok(manifests) => prop_assert!(!manifests.objects().is_empty()),
-            Err(findings) => prop_assert!(findings.iter().any(Diagnostic::is_error)),
+            Err(findings) => prop_assert!(findings.iter().any(Finding::is_error)),
         }
     }
 }

@@ -395,7 +395,7 @@ mod tests {
     #[test]
     fn apply_is_offered_only_for_the_same_release_without_another_manager() {
         let can_apply = |old: &str, release: &Value| {
-            let request = json!({ "old": old, "new": stream(release, "replicas: 5"), "command": "render" });
+            let request = json!({ "old": old, "new": stream(release, "replicas: 5"), "arguments": "rqdb" });
             plan(&request.to_string()).parse::<Value>().unwrap()["canApply"].take()
         };
         let old = stream(&rqdb(), "");
@@ -412,7 +412,7 @@ mod tests {
         let to = format!("{from}storage: {{ size: 20Gi }}\n");
         let values = json!({ "release": rqdb(), "from": from, "to": to });
         let (old, new) = (stream(&rqdb(), from), stream(&rqdb(), &to));
-        let planned = plan(&json!({ "old": old, "new": new, "command": "render", "values": values }).to_string());
+        let planned = plan(&json!({ "old": old, "new": new, "arguments": "rqdb", "values": values }).to_string());
         let planned: Value = planned.parse().unwrap();
         let shown = format!("{}{}", planned["warnings"], planned["plan"]["consequences"]);
         assert_eq!(shown.matches("the database can grow to 2.8 GB").count(), 1, "{shown}");
@@ -423,7 +423,7 @@ mod tests {
     fn a_change_of_the_version_starts_from_that_of_the_chart() {
         let values = json!({ "release": rqdb(), "from": "", "to": "image: { tag: 8.0.0 }" });
         let old = stream(&rqdb(), "");
-        let planned = plan(&json!({ "old": old, "new": old, "command": "render", "values": values }).to_string());
+        let planned = plan(&json!({ "old": old, "new": old, "arguments": "rqdb", "values": values }).to_string());
         assert_eq!(planned.parse::<Value>().unwrap()["settings"][0]["from"], request::chart().app_version);
     }
 

@@ -62,7 +62,7 @@ impl Variant {
             layers.push(Layer::File { name, text: text.as_bytes() });
         }
         let merged = merge(&layers);
-        match merged.diagnostics().first() {
+        match merged.findings().first() {
             None => Ok(merged.into_values()),
             Some(finding) => Err(Failure::new(format!("{finding:?}"))),
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use rqchart_core::simulate::{Ends, Scenario, Step, What};
+use rqchart_core::simulate::{Action, Ends, Scenario, ScenarioStep};
 
 use crate::drill::cluster::{Cluster, Delete, Eviction, Outcome};
 use crate::drill::manifests::MAX_VOTERS;
@@ -95,32 +95,36 @@ pub fn scenario(acts: &[Act], dns_cache: Duration) -> Scenario {
     let step = |(index, act): (u32, &Act)| {
         let at = index * if matches!(acts[0], Act::Lost(_)) { 20 } else { INTERVAL };
         match *act {
-            Act::Kill(ordinal) => Step::new(at, What::Kill, pod(ordinal)),
-            Act::Restart(ordinal) => Step::new(at, What::Restart, pod(ordinal)),
-            Act::LoseDisk(ordinal) => Step::new(at, What::LoseDisk, pod(ordinal)),
-            Act::Freeze(ordinal) => Step::new(at, What::Freeze, pod(ordinal)).lasting(4),
-            Act::Down(ordinal) => Step::new(at, What::PowerCut, pod(ordinal)),
-            Act::Cut(ordinal) => Step::new(at, What::CutOff, pod(ordinal)),
-            Act::Up(ordinal) | Act::Mend(ordinal) => Step::new(at, What::Restore, pod(ordinal)),
-            Act::Drain(ordinal) => Step::new(at, What::Drain, pod(ordinal)).lasting(DRAIN_SECONDS),
-            Act::DrainAll => Step::to_all(at, What::Drain).lasting(DRAIN_SECONDS),
-            Act::PowerCut => Step::to_all(at, What::PowerCut).lasting(2),
-            Act::Scale(replicas) => Step::scale(at, replicas),
-            Act::Upgrade => Step::to_all(at, What::Upgrade),
-            Act::Lost(_) => Step::to_all(at, What::PowerCut).lasting(3),
-            Act::FreezeReader(ordinal) => Step::new(at, What::Freeze, [format!("rqdb-readers-{ordinal}")]).lasting(4),
+            Act::Kill(ordinal) => ScenarioStep::new(at, Action::Kill, pod(ordinal)),
+            Act::Restart(ordinal) => ScenarioStep::new(at, Action::Restart, pod(ordinal)),
+            Act::LoseDisk(ordinal) => ScenarioStep::new(at, Action::LoseDisk, pod(ordinal)),
+            Act::Freeze(ordinal) => ScenarioStep::new(at, Action::Freeze, pod(ordinal)).lasting(4),
+            Act::Down(ordinal) => ScenarioStep::new(at, Action::PowerCut, pod(ordinal)),
+            Act::Cut(ordinal) => ScenarioStep::new(at, Action::CutOff, pod(ordinal)),
+            Act::Up(ordinal) | Act::Mend(ordinal) => ScenarioStep::new(at, Action::Restore, pod(ordinal)),
+            Act::Drain(ordinal) => ScenarioStep::new(at, Action::Drain, pod(ordinal)).lasting(DRAIN_SECONDS),
+            Act::DrainAll => ScenarioStep::to_all(at, Action::Drain).lasting(DRAIN_SECONDS),
+            Act::PowerCut => ScenarioStep::to_all(at, Action::PowerCut).lasting(2),
+            Act::Scale(replicas) => ScenarioStep::scale(at, replicas),
+            Act::Upgrade => ScenarioStep::to_all(at, Action::Upgrade),
+            Act::Lost(_) => ScenarioStep::to_all(at, Action::PowerCut).lasting(3),
+            Act::FreezeReader(ordinal) => {
+                ScenarioStep::new(at, Action::Freeze, [format!("rqdb-readers-{ordinal}")]).lasting(4)
+            }
         }
     };
     let lost = (0..).zip(acts).filter_map(|(index, act)| match *act {
-        Act::Lost(count) => {
-            Some(Step::new(index * INTERVAL + 1, What::LoseDisk, (0..count).map(|ordinal| format!("rqdb-{ordinal}"))))
-        }
+        Act::Lost(count) => Some(ScenarioStep::new(
+            index * INTERVAL + 1,
+            Action::LoseDisk,
+            (0..count).map(|ordinal| format!("rqdb-{ordinal}")),
+        )),
         // In a cluster of processes, a pod and its name disappear with the node.
-        Act::Down(ordinal) => Some(Step::new(index * INTERVAL, What::Kill, pod(ordinal))),
+        Act::Down(ordinal) => Some(ScenarioStep::new(index * INTERVAL, Action::Kill, pod(ordinal))),
         _ => None,
     });
     let seconds = u32::try_from(dns_cache.as_secs()).unwrap_or(u32::MAX);
-    let dns = (seconds > 0).then(|| Step::to_all(0, What::SlowDns).lasting(seconds));
+    let dns = (seconds > 0).then(|| ScenarioStep::to_all(0, Action::SlowDns).lasting(seconds));
     let steps = dns.into_iter().chain((0..).zip(acts).map(step)).chain(lost).collect();
     Scenario::new("differential", "", steps).ending(Ends::Either)
 }

@@ -51,7 +51,7 @@ export async function makePlan(from: Baseline, to: Draft): Promise<PlannedChange
     if (to !== draft.peek()) throw new Superseded();
     const [old, { stream }, commands] = await Promise.all([objectsOf(from, to), manifestsOf(to), commandsOf(to)]);
     const values = { release: to.release, from: from.values, to: to.text };
-    return { ...(await ask("plan", { old, new: stream, command: commands.render, values })), commands };
+    return { ...(await ask("plan", { old, new: stream, arguments: commands.arguments, values })), commands };
   });
   lastPlan = planned.catch(() => null);
   return planned;

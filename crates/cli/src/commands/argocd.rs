@@ -115,7 +115,7 @@ fn read_parameters() -> Result<(Value, Vec<Finding>), Failure> {
     variables.sort();
     let (mut parameters, findings) = parameters::from_environment(variables);
     parameters.extend(listed.unwrap_or_default());
-    Ok((parameters::values(&parameters), findings.into_iter().map(Finding::from).collect()))
+    Ok((parameters::values(&parameters), findings))
 }
 
 /// The manifests of a folder.

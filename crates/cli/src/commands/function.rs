@@ -29,7 +29,7 @@ pub(crate) fn run(args: &FunctionArgs) -> Result<Verdict, Failure> {
     let clusters = cluster_objects::clusters(&renderer, &args.place)?;
     let result = function::run_with(&clusters, &input, &loader)?;
     // kustomize doesn't show the findings in the list.
-    report::findings(&result.diagnostics);
+    report::findings(&result.findings);
     output::print(&result.text)?;
-    Ok(if rqchart::input::has_error(&result.diagnostics) { Verdict::Findings } else { Verdict::Fine })
+    Ok(if rqchart::input::has_error(&result.findings) { Verdict::Findings } else { Verdict::Fine })
 }

@@ -7,7 +7,7 @@ use rqchart::Manifest;
 use rqchart::internal::{SecretSearch, planned_sets};
 use rqchart::plan::{self, text};
 use rqchart_core::internal::{PlannedSet, script_for_sets};
-use rqchart_core::plan::{ChartChange, KubeContext, Plan, Source, Sources, Verdict as PlanVerdict, quoted};
+use rqchart_core::plan::{ChartChange, KubeContext, Plan, PlanVerdict, Source, Sources, quoted};
 use rqchart_core::release::KubeVersion;
 use rqchart_core::rules::elsewhere::OUTDATED_SCRIPTS;
 use rqchart_core::settings::DnsLabel;

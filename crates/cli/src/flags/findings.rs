@@ -1,6 +1,7 @@
 //! `--strict` and `--allow`: which findings are reported, and which of them make a command fail.
 
 use clap::Args;
+use rqchart_core::diagnostic::FindingExt as _;
 use rqchart_core::diagnostic::{Code, Finding, closest};
 use rqchart_core::rules;
 
@@ -28,8 +29,8 @@ impl FindingArgs {
     /// Removes the allowed warnings. Errors stay: they keep the manifests from being rendered, or from working.
     pub(crate) fn filter(&self, mut findings: Vec<Finding>) -> Vec<Finding> {
         for finding in findings.iter_mut().filter(|_| self.show_values) {
-            finding.free_text.clear();
-            finding.free_text_in_lines.clear();
+            finding.notes_mut().free_text.clear();
+            finding.notes_mut().free_text_in_lines.clear();
         }
         findings.into_iter().filter(|finding| finding.is_error() || !self.names(finding)).collect()
     }

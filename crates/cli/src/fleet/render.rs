@@ -79,7 +79,7 @@ impl Fleet {
             let clash = clashes.next_if(|(clashing, _)| std::ptr::eq(*clashing, release)).map(|(_, finding)| finding);
             let result = result.and_then(|(mut findings, uploads, result)| {
                 findings.extend(destinations.add(&release.file, uploads));
-                report.add(&release.file, clash.map(Finding::from).into_iter().chain(findings).collect());
+                report.add(&release.file, clash.into_iter().chain(findings).collect());
                 result.map_or(Ok(()), &mut collect)
             });
             done += 1;

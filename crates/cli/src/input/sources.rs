@@ -6,7 +6,7 @@ use rqchart::link::{self, State};
 use rqchart::values::Merged;
 use rqchart::values::{self, Layer};
 use rqchart::{Application, Chart, Target};
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::rules::elsewhere::EMPTY_INPUT;
 use serde_json::Value;
 
@@ -22,7 +22,7 @@ pub(crate) struct Sources<'a> {
     reused: Option<String>,
     presets: Vec<(String, &'static str)>,
     /// The link's state, and its values as text.
-    link: Option<Result<(State, String), Box<Diagnostic>>>,
+    link: Option<Result<(State, String), Box<Finding>>>,
     /// The names and the contents of the values files.
     files: Vec<(&'a str, Vec<u8>)>,
     pub(crate) application: Application,
@@ -78,7 +78,7 @@ impl<'a> Sources<'a> {
         self.empty_pipes.iter().map(|name| {
             let message = format!("{} is empty, so the command that writes it has probably failed", display_name(name));
             let hint = "check that command, and add --strict to stop here. For no values, write `{}`";
-            Finding::from(Diagnostic::warning(Code::MissingKey, "", message).with_hint(hint)).with_rule(&EMPTY_INPUT)
+            Finding::warning(Code::MissingKey, "", message).with_hint(hint).with_rule(&EMPTY_INPUT)
         })
     }
 
@@ -88,7 +88,7 @@ impl<'a> Sources<'a> {
     }
 
     /// Returns what is wrong with the link: an error if it is invalid or for another chart, a warning if it has left out secrets.
-    pub(crate) fn link_findings(&self, values: &Merged<'_>, chart: &Chart) -> Vec<Diagnostic> {
+    pub(crate) fn link_findings(&self, values: &Merged<'_>, chart: &Chart) -> Vec<Finding> {
         let (Some(text), Some(opened)) = (&self.args.from_link, &self.link) else { return Vec::new() };
         let (state, wanted) = match (opened, link::chart(text)) {
             (Ok((state, _)), Ok(wanted)) => (state, wanted),
@@ -97,7 +97,7 @@ impl<'a> Sources<'a> {
         };
         let other_chart = wanted.filter(|id| *id != link::chart_id(chart)).map(|id| {
             let (name, version) = id.split_once('@').unwrap_or_default();
-            let finding = if name == chart.info().name { Diagnostic::warning } else { Diagnostic::error };
+            let finding = if name == chart.info().name { Finding::warning } else { Finding::error };
             finding(Code::InvalidLink, "", format!("the link is for the chart {name} {version}"))
                 .with_hint(format!("add --chart {name}-{version}.tgz"))
         });
@@ -167,7 +167,7 @@ impl Sources<'_> {
     fn has_content(layers: &[Layer<'_>]) -> bool {
         let merged = values::merge(layers);
         merged.values().as_object().is_some_and(|map| !map.is_empty())
-            || merged.diagnostics().iter().any(Diagnostic::is_error)
+            || merged.findings().iter().any(Finding::is_error)
     }
 }
 

@@ -9,7 +9,7 @@ use rqchart::objects;
 use rqchart::values::Layer;
 use rqchart::{Chart, Manifest, Renderer};
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::plan::{ChartChange, HelmRelease, Source, Tool, quoted};
+use rqchart_core::plan::{ChartChange, HelmRelease, Source, quoted};
 use rqchart_core::release::ApiVersions;
 
 use super::folder;
@@ -97,7 +97,7 @@ impl Applied {
     pub(crate) fn with_owner(self, helm: Option<&HelmRelease>) -> Self {
         let (Self::FromExport { chart, .. }, Some(release)) = (&self, helm) else { return self };
         let words = [release.name.as_str(), &chart.display().to_string(), "-n", &release.namespace].map(quoted);
-        Self::Together(Tool::Helm.source(&words))
+        Self::Together(Source::Helm(words.join(" ")))
     }
 
     /// Returns how some of the objects are applied.
@@ -152,7 +152,7 @@ impl Side {
                     Ok(objects) if objects.iter().any(|it| is_cluster(&it.object)) => Self::Clusters(objects, files),
                     Ok(objects) => Self::Manifests(Ok(objects), applied),
                     // `lint` has the same findings, and knows their free text.
-                    Err(_) => Self::Manifests(Err(check_files(&texts, &ApiVersions::default()).detailed), applied),
+                    Err(_) => Self::Manifests(Err(check_files(&texts, &ApiVersions::default()).findings), applied),
                 }
             }
         })
@@ -296,7 +296,7 @@ pub(crate) fn template_command(release: &ReleaseArgs, values: &ValueArgs, search
         };
         words.extend([flag.to_owned(), word]);
     }
-    Tool::Rqchart.source(&words)
+    Source::Rqchart(words.join(" "))
 }
 
 fn contains_secret(search: SecretSearch, flag: &str, value: &str) -> bool {

@@ -84,7 +84,7 @@ impl ClusterObjects {
         for cluster in self.clusters {
             match objects::parse(&cluster.documents) {
                 Ok(rendered) => manifests.extend(rendered),
-                Err(findings) => self.findings.extend(findings.into_iter().map(Finding::from)),
+                Err(findings) => self.findings.extend(findings.into_iter()),
             }
         }
         // kpt writes the manifests beside the object, and either of them may be the newer one.

@@ -77,7 +77,7 @@ pub(crate) fn read_fleet(checkout: &Checkout, inputs: &Inputs, folder: &Path) ->
         path: inputs.relative_path(&member.file),
         id: Some(id(Some(&member.name), member.namespace.as_deref())),
         name: Some(member.name),
-        fleet: Some(FleetPart { shared: member.shared, clash: member.clash.map(Finding::from) }),
+        fleet: Some(FleetPart { shared: member.shared, clash: member.clash }),
     });
     releases.map(|release| checkout.check_submodules(&release.path).map(|()| release)).collect()
 }

@@ -95,7 +95,8 @@ fn a_link_neither_has_nor_takes_the_key() {
 
     let values = serde_json::json!({ "chart": "charts/shop", "replicas": 5 });
     assert!(link::share(&Target::default(), &values).is_err());
-    let shared = link::share_for(&Chart::embedded(), &Target::default(), &values).unwrap();
+    let sharing = link::Sharing { chart: Some(&Chart::embedded()), ..link::Sharing::default() };
+    let (shared, _) = sharing.share(&Target::default(), &values).unwrap();
     assert_eq!(link::open(&shared.link).unwrap().text(), "replicas: 5\n");
     // Deflate's form for data that isn't compressed.
     let json = r#"{"values":{"chart":"charts/shop"}}"#;

@@ -33,6 +33,7 @@ macro_rules! codes {
         ///
         /// Scripts rely on these names, so a name never gets another meaning.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        #[non_exhaustive]
         pub enum Code {
             $(#[doc = $cause] $variant,)*
         }

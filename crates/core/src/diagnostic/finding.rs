@@ -1,15 +1,15 @@
-//! [`Finding`]: a diagnostic with all that programs need to act on it.
+//! [`Finding`]: one mistake or warning, with all that people and programs need to act on it.
 
 use std::fmt;
-use std::ops::{Deref, DerefMut};
 
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 
-use super::{Code, Diagnostic, dotted};
+use super::notes::Notes;
+use super::{Code, Location, Severity, dotted};
 
-/// A finding about the user's input. It has the fields and methods of [`Diagnostic`], which is released and can't get new ones.
+/// A finding about the user's input.
 ///
 /// # Example
 ///
@@ -23,9 +23,23 @@ use super::{Code, Diagnostic, dotted};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Finding {
-    /// What is wrong, where, and what to write instead.
-    #[serde(flatten)]
-    pub diagnostic: Diagnostic,
+    /// The stable name for this kind of finding.
+    pub code: Code,
+    /// How serious it is. Errors stop rendering.
+    pub severity: Severity,
+    /// JSON pointer (RFC 6901) to the value. Empty if the finding is about all values.
+    pub path: String,
+    /// Where the user wrote the value. `None` for defaults.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub location: Option<Location>,
+    /// What is wrong, in one sentence without a full stop.
+    pub message: String,
+    /// What to write instead.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub hint: Option<String>,
+    /// Where earlier files or flags set the same value, which was then replaced. The latest comes first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub overrides: Vec<Location>,
     /// The rule that reports it. `None` where the code says all, as for mistakes in the text or in a single value.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule: Option<&'static Rule>,
@@ -38,27 +52,11 @@ pub struct Finding {
     /// If a template has rendered text that isn't YAML: the lines around the fault, with their numbers and without values.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub rendered_lines: Vec<String>,
-    #[doc(hidden)] // what `masked` hides
     #[serde(skip)]
-    pub free_text: Vec<String>,
-    #[doc(hidden)] // what it hides only in the quoted lines
-    #[serde(skip)]
-    pub free_text_in_lines: Vec<String>,
-    #[doc(hidden)] // the name of the object or template in its message, which `masked` doesn't hide
-    #[serde(skip)]
-    pub subject: Option<String>,
-    #[doc(hidden)] // then `masked` leaves its message and its hint alone
-    #[serde(skip)]
-    pub quotes_no_value: bool,
-    #[doc(hidden)] // for the page: JSON pointer to a field of the object in `subject`, or else to a missing value
-    #[serde(skip)]
-    pub field: Option<String>,
-    #[doc(hidden)] // for the page: Kubernetes accepts the object, and drops the field while its feature gate is off
-    #[serde(skip)]
-    pub needs_feature_gate: bool,
+    pub(crate) notes: Notes,
 }
 
-/// A check with a stable id. Several rules can report the same [`Code`]. [`rules::all`](crate::rules::all) lists them.
+/// A check with a stable id. Several rules can report the same [`Code`].
 #[derive(Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Rule {
@@ -86,6 +84,47 @@ pub enum Correction {
 }
 
 impl Finding {
+    /// Creates an error about the value at a JSON pointer.
+    ///
+    /// # Example
+    ///
+    /// ```
+    /// use rqchart_core::diagnostic::{Code, Finding};
+    /// let finding = Finding::error(Code::OutOfRange, "/replicas", "0 is less than 1").with_hint("use 3");
+    /// assert_eq!(finding.to_string(), "error[out-of-range]: replicas: 0 is less than 1 (use 3)");
+    /// ```
+    pub fn error(code: Code, path: impl Into<String>, message: impl Into<String>) -> Self {
+        Self {
+            code,
+            severity: Severity::Error,
+            path: path.into(),
+            location: None,
+            message: message.into(),
+            hint: None,
+            overrides: Vec::new(),
+            rule: None,
+            correction: None,
+            scenario: None,
+            rendered_lines: Vec::new(),
+            notes: Notes::default(),
+        }
+    }
+
+    /// Creates a warning about the value at a JSON pointer.
+    pub fn warning(code: Code, path: impl Into<String>, message: impl Into<String>) -> Self {
+        Self { severity: Severity::Warning, ..Self::error(code, path, message) }
+    }
+
+    /// Whether this finding stops rendering.
+    pub fn is_error(&self) -> bool {
+        self.severity == Severity::Error
+    }
+
+    /// Returns the path as users write it: `storage.size`, `tolerations[0].key`.
+    pub fn dotted_path(&self) -> String {
+        dotted(&self.path)
+    }
+
     /// Whether `id` is the name of its code or the id of its rule.
     pub fn has_id(&self, id: &str) -> bool {
         self.code.name() == id || self.rule.is_some_and(|rule| rule.id == id)
@@ -99,37 +138,33 @@ impl Finding {
     /// Returns it with asterisks in place of the user's free text, such as the value of a variable. Use it for logs and comments.
     #[must_use]
     pub fn masked(&self) -> Self {
-        let mut masked = Self { free_text: Vec::new(), free_text_in_lines: Vec::new(), ..self.clone() };
-        masked.hide_in_lines(&[&self.free_text[..], &self.free_text_in_lines].concat());
-        if !self.quotes_no_value {
-            masked.hide_in_sentences(&self.free_text);
+        let mut masked = self.clone();
+        let free_text = std::mem::take(&mut masked.notes.free_text);
+        let only_in_lines = std::mem::take(&mut masked.notes.free_text_in_lines);
+        masked.hide_in_lines(&[&free_text[..], &only_in_lines].concat());
+        if !self.notes.quotes_no_value {
+            masked.hide_in_sentences(&free_text);
         }
         masked
     }
 
-    /// Says that its message and its hint have only the words of rqchart and of the chart.
-    #[doc(hidden)] // for rqchart
-    #[must_use]
-    pub fn without_values(self) -> Self {
-        Self { quotes_no_value: true, ..self }
-    }
-
-    /// Begins the message with the kind and the name of an object.
-    #[doc(hidden)] // for rqchart
-    #[must_use]
-    pub fn about(mut self, kind: &str, name: &str) -> Self {
-        self.diagnostic.message.insert_str(0, &format!("{kind} {name}: "));
-        self.subject = Some(name.to_owned());
-        self
-    }
-
     /// Creates the warning about a field that Kubernetes drops while its feature gate is off.
     pub(crate) fn about_feature_gate(path: impl Into<String>, message: String) -> Self {
-        let warning = Diagnostic::warning(Code::KubernetesTooOld, path, message);
-        Self {
-            needs_feature_gate: true,
-            ..warning.with_hint("remove it, or make sure that the gate is enabled").into()
-        }
+        let mut warning = Self::warning(Code::KubernetesTooOld, path, message);
+        warning.notes.needs_feature_gate = true;
+        warning.with_hint("remove it, or make sure that the gate is enabled")
+    }
+
+    /// Sets where the user wrote the value.
+    #[must_use]
+    pub fn with_location(self, location: impl Into<Option<Location>>) -> Self {
+        Self { location: location.into(), ..self }
+    }
+
+    /// Sets the JSON pointer to the value.
+    #[must_use]
+    pub fn with_path(self, path: impl Into<String>) -> Self {
+        Self { path: path.into(), ..self }
     }
 
     /// Adds the rule that reports it.
@@ -143,7 +178,7 @@ impl Finding {
     /// Adds a correction, and a hint that proposes it.
     #[must_use]
     pub fn with_correction(mut self, correction: Correction) -> Self {
-        self.diagnostic.hint = Some(match &correction {
+        self.hint = Some(match &correction {
             Correction::Key(key) => format!("did you mean {key:?}?"),
             Correction::Value(text @ Value::String(_)) => format!("did you mean {text}?"),
             Correction::Value(other) => format!("write {other} without quotes"),
@@ -156,7 +191,7 @@ impl Finding {
     /// Adds a hint: what to write instead. It replaces a correction.
     #[must_use]
     pub fn with_hint(self, hint: impl Into<String>) -> Self {
-        Self { diagnostic: self.diagnostic.with_hint(hint), correction: None, ..self }
+        Self { hint: Some(hint.into()), correction: None, ..self }
     }
 }
 
@@ -169,72 +204,14 @@ fn move_hint(place: &str) -> String {
     }
 }
 
-impl From<Diagnostic> for Finding {
-    fn from(diagnostic: Diagnostic) -> Self {
-        Self {
-            diagnostic,
-            rule: None,
-            correction: None,
-            scenario: None,
-            rendered_lines: Vec::new(),
-            free_text: Vec::new(),
-            free_text_in_lines: Vec::new(),
-            subject: None,
-            field: None,
-            needs_feature_gate: false,
-            quotes_no_value: false,
-        }
-    }
-}
-
-impl From<Finding> for Diagnostic {
-    fn from(finding: Finding) -> Self {
-        finding.diagnostic
-    }
-}
-
-impl Deref for Finding {
-    type Target = Diagnostic;
-
-    fn deref(&self) -> &Diagnostic {
-        &self.diagnostic
-    }
-}
-
-impl DerefMut for Finding {
-    fn deref_mut(&mut self) -> &mut Diagnostic {
-        &mut self.diagnostic
-    }
-}
-
-// For code that works on both types.
-impl AsRef<Diagnostic> for Finding {
-    fn as_ref(&self) -> &Diagnostic {
-        self
-    }
-}
-
-impl AsMut<Diagnostic> for Finding {
-    fn as_mut(&mut self) -> &mut Diagnostic {
-        self
-    }
-}
-
-impl AsRef<Self> for Diagnostic {
-    fn as_ref(&self) -> &Self {
-        self
-    }
-}
-
-impl AsMut<Self> for Diagnostic {
-    fn as_mut(&mut self) -> &mut Self {
-        self
-    }
-}
-
 impl fmt::Display for Finding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.diagnostic.fmt(f)
+        write!(f, "{}[{}]: ", self.severity, self.code)?;
+        if !self.path.is_empty() {
+            write!(f, "{}: ", self.dotted_path())?;
+        }
+        f.write_str(&self.message)?;
+        self.hint.as_ref().map_or(Ok(()), |hint| write!(f, " ({hint})"))
     }
 }
 
@@ -242,5 +219,51 @@ impl fmt::Display for Finding {
 impl Serialize for Rule {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(self.id)
+    }
+}
+
+/// The methods of a finding for rqchart's own crates.
+pub trait FindingExt {
+    /// Returns its notes.
+    fn notes(&self) -> &Notes;
+
+    /// Returns its notes, to change them.
+    fn notes_mut(&mut self) -> &mut Notes;
+
+    /// Says that its message and its hint have only the words of rqchart and of the chart.
+    #[must_use]
+    fn without_values(self) -> Self;
+
+    /// Begins the message with the kind and the name of an object.
+    #[must_use]
+    fn about(self, kind: &str, name: &str) -> Self;
+
+    /// Hides texts in the message, the hint and the quoted lines.
+    fn hide(&mut self, texts: &[String]);
+}
+
+impl FindingExt for Finding {
+    fn notes(&self) -> &Notes {
+        &self.notes
+    }
+
+    fn notes_mut(&mut self) -> &mut Notes {
+        &mut self.notes
+    }
+
+    fn without_values(mut self) -> Self {
+        self.notes.quotes_no_value = true;
+        self
+    }
+
+    fn about(mut self, kind: &str, name: &str) -> Self {
+        self.message.insert_str(0, &format!("{kind} {name}: "));
+        self.notes.subject = Some(name.to_owned());
+        self
+    }
+
+    fn hide(&mut self, texts: &[String]) {
+        self.hide_in_lines(texts);
+        self.hide_in_sentences(texts);
     }
 }

@@ -5,42 +5,30 @@ use std::ops::Deref;
 
 use serde::Serialize;
 
-use super::{Diagnostic, Finding, printable};
+use super::{Finding, printable};
 
 /// Everything that was found in some input. As an error, it contains at least one mistake, and can contain warnings.
 ///
-/// It is a list of [`Diagnostic`]s. Printed, it has one line for each, with file, line, column and what to write instead. `{:?}`
-/// prints the same, because that is what `main` and `unwrap` show. [`details`](Self::details) has their rules and corrections.
+/// It is a list of [`Finding`]s. Printed, it has one line for each, with file, line, column and what to write instead. `{:?}`
+/// prints the same, because that is what `main` and `unwrap` show.
 ///
 /// # Example
 ///
 /// ```
-/// use rqchart_core::diagnostic::{Code, Diagnostic, Findings};
+/// use rqchart_core::diagnostic::{Code, Finding, Findings};
 ///
-/// let findings = Findings::from(Diagnostic::error(Code::OutOfRange, "/replicas", "0 is less than 1").with_hint("use 3"));
+/// let findings = Findings::from(Finding::error(Code::OutOfRange, "/replicas", "0 is less than 1").with_hint("use 3"));
 /// assert_eq!(findings.to_string(), "error[out-of-range]: replicas: 0 is less than 1 (use 3)");
 /// assert_eq!(findings[0].path, "/replicas");
 /// ```
-#[derive(Clone, Default, Eq, Serialize)]
+#[derive(Clone, Default, PartialEq, Eq, Serialize)]
 #[serde(transparent)]
-pub struct Findings {
-    /// The same findings as in `details`. `Deref` needs them as a slice of their own.
-    diagnostics: Vec<Diagnostic>,
-    #[serde(skip)]
-    details: Vec<Finding>,
-}
+pub struct Findings(Vec<Finding>);
 
 impl Findings {
-    /// Returns the same findings in the same order, each with its [rule](Finding::rule) and [correction](Finding::correction) if it
-    /// has one. `==` and `Serialize` of `Findings` ignore these.
+    /// Returns the findings as a slice.
     pub fn details(&self) -> &[Finding] {
-        &self.details
-    }
-}
-
-impl PartialEq for Findings {
-    fn eq(&self, other: &Self) -> bool {
-        self.diagnostics == other.diagnostics
+        &self.0
     }
 }
 
@@ -64,44 +52,43 @@ impl fmt::Debug for Findings {
 impl std::error::Error for Findings {}
 
 impl Deref for Findings {
-    type Target = [Diagnostic];
+    type Target = [Finding];
 
-    fn deref(&self) -> &[Diagnostic] {
-        &self.diagnostics
+    fn deref(&self) -> &[Finding] {
+        &self.0
     }
 }
 
 impl FromIterator<Finding> for Findings {
     fn from_iter<I: IntoIterator<Item = Finding>>(findings: I) -> Self {
-        let details: Vec<_> = findings.into_iter().collect();
-        Self { diagnostics: details.iter().map(|finding| finding.diagnostic.clone()).collect(), details }
+        Self(findings.into_iter().collect())
     }
 }
 
-impl From<Vec<Diagnostic>> for Findings {
-    fn from(findings: Vec<Diagnostic>) -> Self {
-        findings.into_iter().map(Finding::from).collect()
+impl From<Vec<Finding>> for Findings {
+    fn from(findings: Vec<Finding>) -> Self {
+        Self(findings)
     }
 }
 
-impl From<Diagnostic> for Findings {
-    fn from(finding: Diagnostic) -> Self {
+impl From<Finding> for Findings {
+    fn from(finding: Finding) -> Self {
         vec![finding].into()
     }
 }
 
 impl IntoIterator for Findings {
-    type Item = Diagnostic;
-    type IntoIter = std::vec::IntoIter<Diagnostic>;
+    type Item = Finding;
+    type IntoIter = std::vec::IntoIter<Finding>;
 
     fn into_iter(self) -> Self::IntoIter {
-        self.diagnostics.into_iter()
+        self.0.into_iter()
     }
 }
 
 impl<'f> IntoIterator for &'f Findings {
-    type Item = &'f Diagnostic;
-    type IntoIter = std::slice::Iter<'f, Diagnostic>;
+    type Item = &'f Finding;
+    type IntoIter = std::slice::Iter<'f, Finding>;
 
     fn into_iter(self) -> Self::IntoIter {
         self.iter()
@@ -123,8 +110,8 @@ mod tests {
             text: String::new(),
             text_start: 1,
         };
-        let error = Diagnostic::error(Code::UnknownKey, "/a\u{1b}", "x\ny").with_location(location);
-        let findings = Findings::from(vec![error, Diagnostic::warning(Code::EvenVoters, "", "z")]);
+        let error = Finding::error(Code::UnknownKey, "/a\u{1b}", "x\ny").with_location(location);
+        let findings = Findings::from(vec![error, Finding::warning(Code::EvenVoters, "", "z")]);
         let expected = "a\u{fffd}b.yaml:2:3: error[unknown-key]: a\u{fffd}: x\u{fffd}y\nwarning[even-voters]: z";
         assert_eq!((findings.to_string(), format!("{findings:?}")), (expected.to_owned(), expected.to_owned()));
     }

@@ -3,16 +3,9 @@
 use std::cmp::Reverse;
 use std::ops::Range;
 
-use super::{Code, Diagnostic};
+use super::{Code, Finding};
 
-impl Diagnostic {
-    /// Hides texts in the message, the hint and the quoted lines.
-    #[doc(hidden)] // for the other crates
-    pub fn hide(&mut self, texts: &[String]) {
-        self.hide_in_lines(texts);
-        self.hide_in_sentences(texts);
-    }
-
+impl Finding {
     pub(super) fn hide_in_lines(&mut self, texts: &[String]) {
         for location in self.location.iter_mut().chain(&mut self.overrides) {
             hide_texts(&mut location.text, texts);

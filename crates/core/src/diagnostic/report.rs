@@ -1,28 +1,28 @@
 //! How a check adds its findings to a list: `findings.error(code, path, message).hint(hint)`.
 
-use super::{Code, Diagnostic};
+use super::{Code, Finding};
 
 /// A list that checks report to. Each method returns the new finding, so that it can get a hint.
 pub(crate) trait Report {
-    fn add(&mut self, finding: Diagnostic) -> &mut Diagnostic;
+    fn add(&mut self, finding: Finding) -> &mut Finding;
 
-    fn error(&mut self, code: Code, path: impl Into<String>, message: impl Into<String>) -> &mut Diagnostic {
-        self.add(Diagnostic::error(code, path, message))
+    fn error(&mut self, code: Code, path: impl Into<String>, message: impl Into<String>) -> &mut Finding {
+        self.add(Finding::error(code, path, message))
     }
 
-    fn warning(&mut self, code: Code, path: impl Into<String>, message: impl Into<String>) -> &mut Diagnostic {
-        self.add(Diagnostic::warning(code, path, message))
+    fn warning(&mut self, code: Code, path: impl Into<String>, message: impl Into<String>) -> &mut Finding {
+        self.add(Finding::warning(code, path, message))
     }
 }
 
-impl Report for Vec<Diagnostic> {
-    fn add(&mut self, finding: Diagnostic) -> &mut Diagnostic {
+impl Report for Vec<Finding> {
+    fn add(&mut self, finding: Finding) -> &mut Finding {
         self.push(finding);
         self.last_mut().expect("it was just added")
     }
 }
 
-impl Diagnostic {
+impl Finding {
     pub(crate) fn hint(&mut self, hint: impl Into<String>) {
         self.hint = Some(hint.into());
     }

@@ -104,7 +104,7 @@ pub(super) fn no_backups(topology: &Topology) -> Option<Statement> {
 
 pub(super) fn uploads(topology: &Topology) -> Statement {
     let Statement { text, is_risk } = backup(topology, false);
-    let has_history = topology.settings.backup_values.automatic.timestamp || topology.backup.scheduled.is_some();
+    let has_history = topology.settings.backup.automatic.timestamp || topology.backup.scheduled.is_some();
     if is_risk || has_history {
         return Statement { text, is_risk };
     }

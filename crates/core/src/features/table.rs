@@ -130,7 +130,7 @@ pub static FEATURES: &[Feature] = &[
         signs: &["/tls/node"],
         needs: CERTIFICATE,
         sample: &[("/tls/node", r#"{"secretName": "rqlite-tls"}"#)],
-        is_on: |it| it.access.tls_values.node.is_some(),
+        is_on: |it| it.access.tls.node.is_some(),
         describe: |_| lines::fact("The pods use TLS between each other."),
         ..USUAL
     },
@@ -184,7 +184,7 @@ pub static FEATURES: &[Feature] = &[
             "/backup/automatic/s3",
             r#"{"bucket": "backups", "path": "db.sqlite.gz", "credentialsSecret": {"name": "s3-keys"}}"#,
         )],
-        is_on: |it| it.settings.backup_values.automatic.s3.is_some(),
+        is_on: |it| it.settings.backup.automatic.s3.is_some(),
         describe: lines::uploads,
         ..USUAL
     },
@@ -198,7 +198,7 @@ pub static FEATURES: &[Feature] = &[
             "/backup/automatic/gcs",
             r#"{"bucket": "backups", "name": "db.sqlite.gz", "credentialsSecret": {"name": "gcs-key"}}"#,
         )],
-        is_on: |it| it.settings.backup_values.automatic.gcs.is_some(),
+        is_on: |it| it.settings.backup.automatic.gcs.is_some(),
         describe: lines::uploads,
         ..USUAL
     },
@@ -208,7 +208,7 @@ pub static FEATURES: &[Feature] = &[
         signs: &["/backup/automatic/file"],
         unless: &["/backup/suspendAutomatic"],
         sample: &[("/backup/automatic/file", r#"{"dir": "/rqlite/file/backups", "name": "db.sqlite.gz"}"#)],
-        is_on: |it| it.settings.backup_values.automatic.file.is_some(),
+        is_on: |it| it.settings.backup.automatic.file.is_some(),
         describe: lines::uploads,
         ..USUAL
     },
@@ -235,7 +235,7 @@ pub static FEATURES: &[Feature] = &[
                 r#"{"bucket": "backups", "folder": "daily", "credentialsSecret": {"name": "s3-keys"}}"#,
             ),
         ],
-        is_on: |it| it.settings.backup_values.scheduled.s3.is_some(),
+        is_on: |it| it.settings.backup.scheduled.s3.is_some(),
         describe: lines::scheduled,
         ..USUAL
     },
@@ -251,7 +251,7 @@ pub static FEATURES: &[Feature] = &[
                 r#"{"type": "sftp", "path": "backups", "options": {"host": "sftp", "user": "rqlite"}, "secretName": "sftp"}"#,
             ),
         ],
-        is_on: |it| it.settings.backup_values.scheduled.remote.is_some(),
+        is_on: |it| it.settings.backup.scheduled.remote.is_some(),
         describe: lines::scheduled,
         ..USUAL
     },
@@ -262,7 +262,7 @@ pub static FEATURES: &[Feature] = &[
         needs: "a Secret with a key, and a copy of that key outside of the cluster",
         builds_on: Some("scheduled-remote"),
         sample: &[("/backup/scheduled/encryption", r#"{"secretName": "backup-key"}"#)],
-        is_on: |it| it.settings.backup_values.scheduled.encryption.is_some(),
+        is_on: |it| it.settings.backup.scheduled.encryption.is_some(),
         describe: lines::encryption,
         ..USUAL
     },

@@ -308,14 +308,7 @@ impl<'a> Draft<'a> {
 
     /// The changed objects that have a role.
     pub(super) fn objects_with(&self, role: ObjectRole) -> Vec<&'a ObjectChange> {
-        // Programs that call this crate directly give no roles, but only the chart's default names.
-        let default_role =
-            |object: &ObjectChange| match (&*object.kind, object.name.strip_prefix(&self.new.voters()?.name)?) {
-                ("ConfigMap", "-scripts") => Some(ObjectRole::Scripts),
-                ("Service", "-client") => Some(ObjectRole::ClientService),
-                _ => None,
-            };
-        self.objects.iter().filter(|object| object.role.or_else(|| default_role(object)) == Some(role)).collect()
+        self.objects.iter().filter(|object| object.role == Some(role)).collect()
     }
 
     /// Whether a StatefulSet belongs to the application, so that its pods say nothing about the database.

@@ -4,14 +4,13 @@ use std::collections::BTreeSet;
 
 use super::routes::rendered_routes;
 use super::services::services;
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::internal::POD_USERS;
-use crate::settings::latest::Issuer;
-use crate::settings::{Auth, Duration, ServiceType};
+use crate::settings::{Auth, Duration, Issuer, ServiceType};
 use crate::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, Topology};
 
 /// Users must come either from values or from an existing Secret.
-pub(super) fn users(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn users(topology: &Topology, findings: &mut Vec<Finding>) {
     let auth = &topology.access.auth;
     let has_users = !auth.users.is_empty() || !auth.anonymous.is_empty();
     if has_users && auth.existing_secret.is_some() {
@@ -39,7 +38,7 @@ pub fn is_bcrypt_hash(password: &str) -> bool {
     password.len() == 60 && ["$2a$", "$2b$", "$2x$", "$2y$"].iter().any(|start| password.starts_with(start))
 }
 
-pub(super) fn hashed_passwords(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn hashed_passwords(topology: &Topology, findings: &mut Vec<Finding>) {
     let users = topology.access.auth.users.iter().enumerate();
     for (index, _) in users.filter(|(_, user)| is_bcrypt_hash(user.password.as_str())) {
         let message =
@@ -50,7 +49,7 @@ pub(super) fn hashed_passwords(topology: &Topology, findings: &mut Vec<Diagnosti
 }
 
 /// The pods' users need passwords, but only if the users come from values.
-fn pod_passwords(auth: &Auth, has_users: bool, has_backup_job: bool, findings: &mut Vec<Diagnostic>) {
+fn pod_passwords(auth: &Auth, has_users: bool, has_backup_job: bool, findings: &mut Vec<Finding>) {
     for (setting, user, password, is_needed) in [
         ("probePassword", PROBE_USER, &auth.probe_password, has_users),
         ("memberPassword", MEMBER_USER, &auth.member_password, has_users),
@@ -60,15 +59,15 @@ fn pod_passwords(auth: &Auth, has_users: bool, has_backup_job: bool, findings: &
         findings.push(match password {
             None if is_needed => {
                 let message = format!("the pods log in as {user}, which has no password");
-                Diagnostic::error(Code::MissingKey, path, message).with_hint("set it to a long random text")
+                Finding::error(Code::MissingKey, path, message).with_hint("set it to a long random text")
             }
             Some(_) if !has_users => {
                 let message = "this password has no effect without auth.users";
-                Diagnostic::error(Code::UnusedValue, path, message).with_hint("add users, or remove the password")
+                Finding::error(Code::UnusedValue, path, message).with_hint("add users, or remove the password")
             }
             Some(_) if !is_needed => {
                 let message = "this password has no effect without backup.scheduled";
-                Diagnostic::error(Code::UnusedValue, path, message)
+                Finding::error(Code::UnusedValue, path, message)
                     .with_hint("set backup.scheduled.schedule, or remove the password")
             }
             _ => continue,
@@ -76,7 +75,7 @@ fn pod_passwords(auth: &Auth, has_users: bool, has_backup_job: bool, findings: &
     }
 }
 
-fn usernames(auth: &Auth, findings: &mut Vec<Diagnostic>) {
+fn usernames(auth: &Auth, findings: &mut Vec<Finding>) {
     let mut used: BTreeSet<_> = POD_USERS.into_iter().chain(["*"]).collect();
     for (index, user) in auth.users.iter().enumerate() {
         let name = user.username.as_str();
@@ -91,7 +90,7 @@ fn usernames(auth: &Auth, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Warns if the database can be changed, or read from outside the cluster, without a password.
-pub(super) fn open_access(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn open_access(topology: &Topology, findings: &mut Vec<Finding>) {
     let access = &topology.access;
     if let Some(permission) = access.harmful_anonymous_permission() {
         let name = serde_json::to_value(permission).unwrap_or_default();
@@ -111,13 +110,13 @@ pub(super) fn open_access(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Returns the warning about a way from the outside into a cluster without users.
-pub fn open_entrance(path: String, entrance: &str) -> Diagnostic {
+pub fn open_entrance(path: String, entrance: &str) -> Finding {
     let message = format!("{entrance} lets anyone who can reach it read and change all data");
-    Diagnostic::warning(Code::OpenAccess, path, message).with_hint("set auth.users or auth.existingSecret")
+    Finding::warning(Code::OpenAccess, path, message).with_hint("set auth.users or auth.existingSecret")
 }
 
 /// Finds Services that carry passwords out of the cluster without TLS.
-pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Finding>) {
     if !topology.access.has_passwords() || topology.access.https {
         return;
     }
@@ -136,8 +135,8 @@ pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Diagnostic
     }
 }
 
-pub(super) fn certificates(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    for side in topology.access.tls_values.sides() {
+pub(super) fn certificates(topology: &Topology, findings: &mut Vec<Finding>) {
+    for side in topology.access.tls.sides() {
         let path = format!("/tls/{}", side.name);
         if side.secret_name.is_none() && side.issuer.is_none() {
             let hint = "set secretName, or set issuer to use cert-manager";
@@ -159,7 +158,7 @@ pub(super) fn certificates(topology: &Topology, findings: &mut Vec<Diagnostic>) 
 }
 
 /// cert-manager refuses other kinds in its own group (`validateIssuerRef` in its webhook).
-fn issuer_kind(path: &str, issuer: &Issuer, findings: &mut Vec<Diagnostic>) {
+fn issuer_kind(path: &str, issuer: &Issuer, findings: &mut Vec<Finding>) {
     if !issuer.is_external() && !matches!(issuer.kind.as_str(), "Issuer" | "ClusterIssuer") {
         let hint = "write Issuer or ClusterIssuer; for an external issuer, also set group";
         findings.error(Code::InvalidValue, path, format!("cert-manager has no kind {}", issuer.kind)).hint(hint);
@@ -167,7 +166,7 @@ fn issuer_kind(path: &str, issuer: &Issuer, findings: &mut Vec<Diagnostic>) {
 }
 
 /// cert-manager refuses Certificates with other times (`validateDuration` in its webhook).
-fn certificate_times(path: &str, issuer: &Issuer, findings: &mut Vec<Diagnostic>) {
+fn certificate_times(path: &str, issuer: &Issuer, findings: &mut Vec<Finding>) {
     const MINUTE: u64 = 60_000;
     const DEFAULT_DURATION: u64 = 90 * 24 * 60 * MINUTE;
     let (duration_path, renew_path) = (format!("{path}/duration"), format!("{path}/renewBefore"));

@@ -3,11 +3,11 @@
 use std::net::IpAddr;
 
 use super::names::is_like_a_url;
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::topology::{Argument, Topology, placeholder};
 
 /// Checks the addresses of the first and the last pod.
-pub(super) fn addresses(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn addresses(topology: &Topology, findings: &mut Vec<Finding>) {
     const PATH: &str = "/services/perPod/advertise";
     let argument = topology.voters.arguments.iter().find(|argument| argument.setting == PATH);
     let members = &topology.voters.members;

@@ -6,7 +6,7 @@ use super::cdc::port;
 use super::policy::blocked_egress;
 use super::proxy;
 use crate::capacity::{Capacity, Resource, gibibytes, size_text};
-use crate::diagnostic::{Code, Diagnostic, Report, dotted};
+use crate::diagnostic::{Code, Finding, Report, dotted};
 use crate::internal::BACKUP_TOLERANCE;
 use crate::rqlited::Version;
 use crate::settings::{AutomaticBackup, Restore, S3};
@@ -16,9 +16,9 @@ use crate::topology::{Place, Topology, contains_parent, lies_in};
 const HTTPS: i64 = 443;
 
 /// rqlited uploads to one place and restores from one place.
-pub(super) fn stores(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn stores(topology: &Topology, findings: &mut Vec<Finding>) {
     let (backup, settings) = (&topology.backup, &topology.settings);
-    let has_upload_settings = settings.backup_values.automatic != AutomaticBackup::default();
+    let has_upload_settings = settings.backup.automatic != AutomaticBackup::default();
     let has_restore_settings = settings.restore != Restore::default();
     let upload_hint = "set one of s3, gcs and file. To turn uploads off, set backup.suspendAutomatic to true";
     for (group, places, has_settings, hint) in [
@@ -38,7 +38,7 @@ pub(super) fn stores(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 /// The first version that uploads into a folder (rqlite#2340). Older versions exit at start.
 const FOLDER_UPLOADS: Version = Version { major: 9, minor: 1, patch: 0 };
 
-pub(super) fn folder_support(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn folder_support(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(version) = topology.rqlite_version.filter(|version| *version < FOLDER_UPLOADS) else { return };
     for (setting, _) in topology.backup.uploads.iter().filter(|(_, place)| matches!(place, Place::File(_))) {
         let message = format!("rqlited {version} can't write backups into a folder; {FOLDER_UPLOADS} can");
@@ -47,10 +47,10 @@ pub(super) fn folder_support(topology: &Topology, findings: &mut Vec<Diagnostic>
 }
 
 /// rqlited exits if one of these durations is 0.
-pub(super) fn durations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn durations(topology: &Topology, findings: &mut Vec<Finding>) {
     let (backup, settings) = (&topology.backup, &topology.settings);
     for (is_used, duration, path) in [
-        (!backup.uploads.is_empty(), &settings.backup_values.automatic.interval, "/backup/automatic/interval"),
+        (!backup.uploads.is_empty(), &settings.backup.automatic.interval, "/backup/automatic/interval"),
         (!backup.begins_with.is_empty(), &settings.restore.timeout, "/restore/timeout"),
     ] {
         if is_used && duration.as_millis() == 0 {
@@ -60,7 +60,7 @@ pub(super) fn durations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Without keys, S3 clients look for an AWS identity, which other stores don't know.
-pub(super) fn credentials(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn credentials(topology: &Topology, findings: &mut Vec<Finding>) {
     let pod = &topology.voters.pod;
     let may_have_identity = !pod.service_account_annotations.is_empty()
         || !pod.create_service_account
@@ -79,7 +79,7 @@ pub(super) fn credentials(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// By default, S3 clients ask `BUCKET.HOST`, a name that only stores with a DNS of their own have.
-pub(super) fn path_style(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn path_style(topology: &Topology, findings: &mut Vec<Finding>) {
     for (setting, place) in topology.backup.places() {
         let Place::S3(S3 { endpoint: Some(endpoint), bucket, force_path_style: false, .. }) = place else { continue };
         let (host, port) = endpoint.host_and_port();
@@ -97,7 +97,7 @@ pub(super) fn path_style(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Google changes a header that rqlited's S3 client signs, and then refuses the signature. rclone has a setting for that.
-pub(super) fn google_as_s3(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn google_as_s3(topology: &Topology, findings: &mut Vec<Finding>) {
     for (setting, place) in topology.backup.uploads.iter().chain(&topology.backup.begins_with) {
         if matches!(place, Place::S3(S3 { endpoint: Some(endpoint), .. }) if endpoint.is_google()) {
             let message = "Google Cloud Storage may refuse the signatures of rqlited's S3 client";
@@ -107,7 +107,7 @@ pub(super) fn google_as_s3(topology: &Topology, findings: &mut Vec<Diagnostic>) 
 }
 
 /// rqlited exits if it can't write into the folder for backups.
-pub(super) fn folders(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn folders(topology: &Topology, findings: &mut Vec<Finding>) {
     let pod = &topology.voters.pod;
     for (setting, place) in &topology.backup.uploads {
         let Place::File(file) = place else { continue };
@@ -116,13 +116,13 @@ pub(super) fn folders(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let rqlited_folder = format!("{}/data", pod.data_path);
         let is_in = |folder: &str| lies_in(dir, folder);
         findings.push(if contains_parent(dir) {
-            Diagnostic::error(Code::InvalidValue, path, "the path must not contain `..`")
+            Finding::error(Code::InvalidValue, path, "the path must not contain `..`")
         } else if is_in(&rqlited_folder) {
-            Diagnostic::error(Code::ReservedName, path, format!("{rqlited_folder} belongs to rqlited"))
+            Finding::error(Code::ReservedName, path, format!("{rqlited_folder} belongs to rqlited"))
                 .with_hint("use /rqlite/file/backups, which is on the same volume")
         } else if !is_in(pod.data_path) && !writable_mounts.any(|mount| is_in(mount.mount_path.as_str())) {
             let message = format!("{dir} is not on a volume that rqlited can write to");
-            Diagnostic::error(Code::DanglingReference, path, message)
+            Finding::error(Code::DanglingReference, path, message)
                 .with_hint("use a path of extraVolumeMounts, or /rqlite/file/backups")
         } else {
             continue;
@@ -131,7 +131,7 @@ pub(super) fn folders(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Checks a cluster that restores the same object that it uploads.
-pub(super) fn restored_upload(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn restored_upload(topology: &Topology, findings: &mut Vec<Finding>) {
     let backup = &topology.backup;
     let (Some((_, upload)), Some((setting, restored))) = (backup.uploads.first(), backup.begins_with.first()) else {
         return;
@@ -141,22 +141,22 @@ pub(super) fn restored_upload(topology: &Topology, findings: &mut Vec<Diagnostic
     }
     findings.push(if topology.settings.restore.continue_on_failure {
         let message = "if the download fails, the cluster starts empty and then overwrites this backup";
-        Diagnostic::error(Code::RestoreOwnBackup, "/restore/continueOnFailure", message)
+        Finding::error(Code::RestoreOwnBackup, "/restore/continueOnFailure", message)
             .with_hint("set it to false, or restore another object")
-    } else if topology.settings.backup_values.automatic.timestamp {
+    } else if topology.settings.backup.automatic.timestamp {
         let message = "this object will never exist, because the names of uploads contain their time";
-        Diagnostic::error(Code::RestoreOwnBackup, *setting, message)
+        Finding::error(Code::RestoreOwnBackup, *setting, message)
             .with_hint("use the full name of an upload, or set backup.automatic.timestamp to false")
     } else {
         let message = "the first install fails until a backup exists: pod 0 exits and retries";
-        Diagnostic::warning(Code::RestoreOwnBackup, *setting, message)
+        Finding::warning(Code::RestoreOwnBackup, *setting, message)
             .with_hint("if there is no backup yet, install without restore, and add it when there is one")
     });
 }
 
 /// Finds other settings that use the objects of the scheduled backups.
-pub(super) fn scheduled_objects(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let (backup, settings) = (&topology.backup, &topology.settings.backup_values.scheduled);
+pub(super) fn scheduled_objects(topology: &Topology, findings: &mut Vec<Finding>) {
+    let (backup, settings) = (&topology.backup, &topology.settings.backup.scheduled);
     let Some(Place::S3(scheduled)) = backup.scheduled.as_ref().and_then(|job| job.copies.as_ref()) else { return };
     let rest = |long: &S3, short: &S3| {
         let is_same_bucket = (&long.bucket, &long.endpoint) == (&short.bucket, &short.endpoint);
@@ -183,7 +183,7 @@ pub(super) fn scheduled_objects(topology: &Topology, findings: &mut Vec<Diagnost
 }
 
 /// With a copy of the chart of 1810a04 or before, pod 0 opens its port only after the download. The startup probe must wait for that.
-pub(super) fn startup_probe(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn startup_probe(topology: &Topology, findings: &mut Vec<Finding>) {
     let probe = topology.voters.pod.probes.startup.as_ref();
     let Some((probe, download)) = probe.zip(topology.settings.restore.download_seconds()) else { return };
     let limit = probe.initial_delay_seconds + probe.period_seconds * probe.failure_threshold;
@@ -194,7 +194,7 @@ pub(super) fn startup_probe(topology: &Topology, findings: &mut Vec<Diagnostic>)
 }
 
 /// Finds the disks for backups that allow a much smaller database than the volumes do.
-pub(super) fn room(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn room(topology: &Topology, findings: &mut Vec<Finding>) {
     let uploads = topology.backup.uploads.iter().any(|(_, place)| !matches!(place, Place::File(_)));
     let limits = Capacity::of_parts([&topology.voters].into_iter(), &topology.backup).limits;
     let database = limits[0].database_bytes;
@@ -215,7 +215,7 @@ pub(super) fn room(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// The network policy must allow connections to the stores.
-pub(super) fn egress(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn egress(topology: &Topology, findings: &mut Vec<Finding>) {
     for (setting, place) in topology.backup.places() {
         let (endpoint, needs_google) = match place {
             Place::S3(s3) => (s3.endpoint.as_ref(), false),
@@ -232,13 +232,13 @@ pub(super) fn egress(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let blocked = |port| blocked_egress(topology, setting, std::iter::once(port).chain(proxy::ports(topology)));
         findings.extend(ports.find_map(blocked));
     }
-    if topology.settings.backup_values.scheduled.remote.is_some() {
+    if topology.settings.backup.scheduled.remote.is_some() {
         findings.extend(blocked_egress(topology, "/backup/scheduled/remote", [None]));
     }
 }
 
 /// The backup job loads each backup into an rqlited, which exits if an extension is missing.
-pub(super) fn extensions(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn extensions(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(job) = &topology.backup.scheduled else { return };
     let arguments = topology.voters.arguments.iter().filter(|argument| argument.flag() == "extensions-path");
     for argument in arguments {

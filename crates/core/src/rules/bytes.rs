@@ -1,6 +1,6 @@
 //! Rules about sizes in bytes.
 
-use crate::diagnostic::{Code, Correction, Diagnostic, Finding};
+use crate::diagnostic::{Code, Correction, Finding};
 use crate::settings::Quantity;
 use crate::topology::Topology;
 
@@ -15,17 +15,17 @@ pub(super) fn units(topology: &Topology, findings: &mut Vec<Finding>) {
         let finding = if millis == 0 {
             return; // Other rules report this where a size is needed.
         } else if size.as_str().ends_with('m') {
-            Diagnostic::error(Code::InvalidQuantity, path(), format!("{size} means thousandths of a byte"))
+            Finding::error(Code::InvalidQuantity, path(), format!("{size} means thousandths of a byte"))
         } else if millis < MIN_SIZE_MILLIS {
-            Diagnostic::error(Code::InvalidQuantity, path(), format!("{size} is less than 1 KiB"))
+            Finding::error(Code::InvalidQuantity, path(), format!("{size} is less than 1 KiB"))
         } else if !millis.is_multiple_of(1000) {
             // Kubernetes rounds it up and shows a warning.
-            Diagnostic::warning(Code::InvalidQuantity, path(), format!("{size} is not a whole number of bytes"))
+            Finding::warning(Code::InvalidQuantity, path(), format!("{size} is not a whole number of bytes"))
         } else {
             return;
         };
         let correction = Correction::Value(meant_size(&finding.path, size).into());
-        findings.push(Finding::from(finding).with_correction(correction));
+        findings.push(finding.with_correction(correction));
     };
     let settings = &topology.settings;
     let mut resources = Vec::new();
@@ -33,7 +33,7 @@ pub(super) fn units(topology: &Topology, findings: &mut Vec<Finding>) {
         check(&|| set.setting("/storage/size"), &set.storage.size);
         resources.push((set.setting("/resources"), set.pod.resources.amounts()));
     }
-    resources.push(("/backup/scheduled/resources".to_owned(), settings.backup_values.scheduled.resources.amounts()));
+    resources.push(("/backup/scheduled/resources".to_owned(), settings.backup.scheduled.resources.amounts()));
     resources.push(("/metrics/exporter/resources".to_owned(), settings.metrics.exporter.resources.amounts()));
     for (group, amounts) in resources {
         for (resource, request, limit) in amounts.into_iter().filter(|(resource, ..)| *resource != "cpu") {
@@ -44,7 +44,7 @@ pub(super) fn units(topology: &Topology, findings: &mut Vec<Finding>) {
             }
         }
     }
-    check(&|| "/backup/scheduled/volume/size".to_owned(), &settings.backup_values.scheduled.volume.size);
+    check(&|| "/backup/scheduled/volume/size".to_owned(), &settings.backup.scheduled.volume.size);
     check(&|| "/metrics/alerts/thresholds/walSize".to_owned(), &settings.metrics.alerts.thresholds.wal_size);
     if let Some(size) = &settings.raft.snapshot_wal_size {
         check(&|| "/rqlite/raft/snapshotWalSize".to_owned(), size);

@@ -1,12 +1,12 @@
 //! Rules about change data capture.
 
 use super::{go_regex, policy};
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::rqlited::Version;
 use crate::settings::{Cdc, CdcTls, Duration, RetryPolicy};
 use crate::topology::{MEMBER_USER, Topology};
 
-pub(super) fn endpoint(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn endpoint(topology: &Topology, findings: &mut Vec<Finding>) {
     let settings = &topology.settings.cdc;
     if !settings.is_on() && *settings != Cdc::default() {
         let message = "these settings have no effect without an endpoint";
@@ -24,7 +24,7 @@ pub(super) fn endpoint(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-pub(super) fn tls(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn tls(topology: &Topology, findings: &mut Vec<Finding>) {
     let Cdc { endpoint, tls, .. } = &topology.settings.cdc;
     if endpoint.as_ref().is_some_and(|url| url.as_str().starts_with("http://")) && *tls != CdcTls::default() {
         let message = "these settings have no effect, because the endpoint doesn't use TLS";
@@ -37,18 +37,18 @@ pub(super) fn tls(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// rqlited exits if it can't parse the regular expression.
-pub(super) fn table_filter(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn table_filter(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(filter) = &topology.settings.cdc.table_filter else { return };
     if let Err(mistake) = go_regex::check(filter) {
         let message = format!("rqlited can't parse this regular expression: {mistake}");
-        let finding = if go_regex::stops_rendering(filter, mistake) { Diagnostic::error } else { Diagnostic::warning };
+        let finding = if go_regex::stops_rendering(filter, mistake) { Finding::error } else { Finding::warning };
         findings
             .add(finding(Code::InvalidValue, "/cdc/tableFilter", message))
             .hint("write it like ^(orders|invoices)$");
     }
 }
 
-pub(super) fn retries(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn retries(topology: &Topology, findings: &mut Vec<Finding>) {
     let settings = &topology.settings.cdc;
     if !settings.is_on() {
         return;
@@ -73,7 +73,7 @@ pub(super) fn retries(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 /// The first version with these fields in its configuration. Older ones ignore them.
 const ALL_FIELDS: Version = Version { major: 9, minor: 0, patch: 0 };
 
-pub(super) fn versions(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn versions(topology: &Topology, findings: &mut Vec<Finding>) {
     let settings = &topology.settings.cdc;
     let Some(version) = topology.rqlite_version.filter(|version| *version < ALL_FIELDS && settings.is_on()) else {
         return;
@@ -92,7 +92,7 @@ pub(super) fn versions(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Older versions exit with `-cdc-as`, so the chart sets it only if the tag tells the version.
-pub(super) fn user(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn user(topology: &Topology, findings: &mut Vec<Finding>) {
     let is_set = topology.voters.arguments.iter().any(|argument| argument.flag() == "cdc-as");
     if topology.cdc.is_some() && topology.access.authenticates && topology.rqlite_version.is_none() && !is_set {
         let message =
@@ -103,7 +103,7 @@ pub(super) fn user(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// rqlited can't tell 0 from a missing duration.
-pub(super) fn durations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn durations(topology: &Topology, findings: &mut Vec<Finding>) {
     let settings = &topology.settings.cdc;
     for (name, duration) in [
         ("maxBatchDelay", &settings.max_batch_delay),
@@ -120,7 +120,7 @@ pub(super) fn durations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// The network policy must allow connections to the endpoint.
-pub(super) fn egress(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn egress(topology: &Topology, findings: &mut Vec<Finding>) {
     let settings = &topology.settings.cdc;
     if let Some(url) = &settings.endpoint {
         findings.extend(policy::blocked_egress(topology, "/cdc/endpoint", [port(url.as_str())]));

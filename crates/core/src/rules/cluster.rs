@@ -1,13 +1,13 @@
 //! Rules about the size of the cluster and its members.
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::rqlited::{Bug, is_true};
 use crate::topology::Topology;
 
 /// How long a normal restart may take: about a minute in a cluster that caches DNS answers for 30 s.
 const MIN_GRACE_MILLIS: u64 = 60_000;
 
-pub(super) fn voters(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn voters(topology: &Topology, findings: &mut Vec<Finding>) {
     let cluster = &topology.cluster;
     let path = if cluster.replicas > cluster.max_voters { "/maxVoters" } else { "/replicas" };
     if cluster.voters == 1 {
@@ -21,25 +21,25 @@ pub(super) fn voters(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-pub(super) fn grace(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn grace(topology: &Topology, findings: &mut Vec<Finding>) {
     for (path, grace, zero_hint) in [
         ("/membership/grace", topology.grace_millis, "use null to keep members forever"),
         ("/membership/readerGrace", topology.reader_grace_millis, "use null for the same time as membership.grace"),
     ] {
         findings.push(match grace {
             Some(0) => {
-                Diagnostic::error(Code::OutOfRange, path, "rqlited doesn't start if this is 0").with_hint(zero_hint)
+                Finding::error(Code::OutOfRange, path, "rqlited doesn't start if this is 0").with_hint(zero_hint)
             }
             Some(grace) if grace < MIN_GRACE_MILLIS => {
                 let message = "a normal restart may take longer, and then the member is removed";
-                Diagnostic::warning(Code::GraceTooShort, path, message).with_hint("use 90s or more")
+                Finding::warning(Code::GraceTooShort, path, message).with_hint("use 90s or more")
             }
             _ => continue,
         });
     }
 }
 
-pub(super) fn scale_in(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn scale_in(topology: &Topology, findings: &mut Vec<Finding>) {
     if topology.grace_millis.is_some() {
         return;
     }
@@ -55,23 +55,23 @@ pub(super) fn scale_in(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-pub(super) fn recovery(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn recovery(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(recovery) = &topology.recovery else { return };
     let (survivor, voters) = (recovery.survivor.count(), topology.cluster.voters);
     findings.push(if survivor >= voters {
         let message = format!("the survivor must be a voter: a pod from 0 to {}", voters - 1);
-        Diagnostic::error(Code::OutOfRange, "/membership/recovery/survivor", message)
+        Finding::error(Code::OutOfRange, "/membership/recovery/survivor", message)
             .with_hint("if only the disk of a non-voter is left, use rqchart recover")
     } else {
         let pod = &topology.voters.members[survivor as usize].pod;
         let message = format!("when {pod} starts, it removes all other members, and data that only they have is lost");
-        Diagnostic::warning(Code::RecoveryAsked, "/membership/recovery", message)
+        Finding::warning(Code::RecoveryAsked, "/membership/recovery", message)
             .with_hint("remove this setting when all pods are Ready")
     });
 }
 
 /// A recovery applies the log again, and older versions do that without foreign keys.
-pub(super) fn recovery_with_foreign_keys(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn recovery_with_foreign_keys(topology: &Topology, findings: &mut Vec<Finding>) {
     let bug = Bug::find(2782).expect("it is in the table");
     let mut arguments = topology.voters.arguments.iter();
     let has_keys = arguments.any(|argument| argument.flag() == "fk" && argument.value().is_none_or(is_true));

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::settings::VolumeMount;
 use crate::topology::{HTTP_PORT, RAFT_PORT, Topology, lies_in, may_leave_folder, path_segments};
 
-pub(super) fn environment(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn environment(topology: &Topology, findings: &mut Vec<Finding>) {
     let mut used: BTreeSet<_> = topology.backup.environment.iter().map(|variable| variable.name.as_str()).collect();
     for (index, variable) in topology.voters.pod.extra_env().iter().enumerate() {
         let path = format!("/extraEnv/{index}");
@@ -29,7 +29,7 @@ pub(super) fn environment(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Kubernetes allows any printable character since 1.32 (`RelaxedEnvironmentVariableValidation`).
-fn variable_name(topology: &Topology, name: &str, path: String, findings: &mut Vec<Diagnostic>) {
+fn variable_name(topology: &Topology, name: &str, path: String, findings: &mut Vec<Finding>) {
     let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._".contains(&byte))
         && !(name.starts_with(|c: char| c.is_ascii_digit()) || name == "." || name.starts_with(".."));
     if !is_plain && topology.kube_version < super::kubernetes::minor_version(32) {
@@ -52,7 +52,7 @@ const ENTRYPOINT_VARIABLES: &[(&str, &str)] = &[
     ("START_DELAY", "remove it; pods wait for each other by themselves"),
 ];
 
-pub(super) fn entrypoint_variables(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn entrypoint_variables(topology: &Topology, findings: &mut Vec<Finding>) {
     let (voters, variables) = (&topology.voters, topology.voters.pod.extra_env());
     for (name, hint) in ENTRYPOINT_VARIABLES {
         let Some(index) = variables.iter().position(|variable| variable.name.as_str() == *name) else { continue };
@@ -69,7 +69,7 @@ pub(super) fn entrypoint_variables(topology: &Topology, findings: &mut Vec<Diagn
     }
 }
 
-pub(super) fn environment_sources(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn environment_sources(topology: &Topology, findings: &mut Vec<Finding>) {
     for (index, source) in topology.voters.pod.conduct.env_from.iter().enumerate() {
         if let Some(prefix) = &source.prefix {
             variable_name(topology, prefix.as_str(), format!("/extraEnvFrom/{index}/prefix"), findings);
@@ -82,7 +82,7 @@ pub(super) fn environment_sources(topology: &Topology, findings: &mut Vec<Diagno
 }
 
 /// The names of volumes and containers must be unique in a pod.
-pub(super) fn unique_names(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn unique_names(topology: &Topology, findings: &mut Vec<Finding>) {
     let pod = &topology.voters.pod;
     let mut check = |setting: &str, names: &mut dyn Iterator<Item = &str>, used: &mut BTreeSet<String>| {
         for (index, name) in names.enumerate() {
@@ -111,7 +111,7 @@ struct Port<'a> {
 
 /// Containers of a pod share one IP address, so each port can have only one listener. If two ports have the same name,
 /// Services and probes use the first one.
-pub(super) fn ports(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn ports(topology: &Topology, findings: &mut Vec<Finding>) {
     let ports = listening_ports(topology);
     for (index, Port { setting, number, name }) in ports.iter().enumerate() {
         let others = || ports[..index].iter().filter(|other| other.setting != *setting);
@@ -155,7 +155,7 @@ fn listening_ports(topology: &Topology) -> Vec<Port<'_>> {
     ports
 }
 
-pub(super) fn mounts(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn mounts(topology: &Topology, findings: &mut Vec<Finding>) {
     let pod = &topology.voters.pod;
     let user_volumes = pod.volumes.iter().map(|volume| volume.name.as_str()).chain(extra_claims(topology));
     let volumes: BTreeSet<&str> = user_volumes.chain(chart_volumes(topology)).collect();
@@ -183,7 +183,7 @@ pub(super) fn mounts(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-fn sub_path(mount: &VolumeMount, setting: &str, findings: &mut Vec<Diagnostic>) {
+fn sub_path(mount: &VolumeMount, setting: &str, findings: &mut Vec<Finding>) {
     for (key, path) in [("subPath", &mount.sub_path), ("subPathExpr", &mount.sub_path_expr)] {
         if path.as_deref().is_some_and(may_leave_folder) {
             let message = "the path must be inside the volume";

@@ -1,6 +1,6 @@
 //! Rules about disruption budgets.
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::topology::{Amount, Budget, Limit, Topology};
 
 const VOTERS: &str = "/podDisruptionBudget";
@@ -14,7 +14,7 @@ fn only_limit(budget: Option<&Budget>) -> Option<&Limit> {
     }
 }
 
-pub(super) fn both_limits(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn both_limits(topology: &Topology, findings: &mut Vec<Finding>) {
     let readers = topology.readers.as_ref().and_then(|set| set.budget.as_ref());
     for (budget, path) in [(topology.voters.budget.as_ref(), VOTERS), (readers, READERS)] {
         if budget.is_some_and(|budget| budget.limits.len() > 1) {
@@ -25,7 +25,7 @@ pub(super) fn both_limits(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Kubernetes keeps a number of pods in 32 bits. The schema already limits that of the voters.
-pub(super) fn range(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn range(topology: &Topology, findings: &mut Vec<Finding>) {
     let budget = topology.readers.as_ref().and_then(|set| set.budget.as_ref());
     for limit in budget.iter().flat_map(|budget| &budget.limits) {
         if matches!(limit.pods, Amount::Pods(pods) if pods > i64::from(i32::MAX)) {
@@ -38,7 +38,7 @@ pub(super) fn range(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// A node drain must never stop the cluster.
-pub(super) fn quorum(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn quorum(topology: &Topology, findings: &mut Vec<Finding>) {
     let (replicas, losses) = (i64::from(topology.cluster.replicas), i64::from(topology.cluster.tolerated_losses));
     let Some(limit) = only_limit(topology.voters.budget.as_ref()) else { return };
     let Some(evictable) = limit.away(replicas) else { return };
@@ -51,7 +51,7 @@ pub(super) fn quorum(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Warns if no pod may ever be evicted. Two voters are an exception: they can't lose one, so the default is the same.
-pub(super) fn blocked_drains(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn blocked_drains(topology: &Topology, findings: &mut Vec<Finding>) {
     let cluster = &topology.cluster;
     let voters = (&topology.voters, VOTERS, i64::from(cluster.replicas));
     let voters = Some(voters).filter(|_| cluster.replicas == 1 || cluster.tolerated_losses > 0);

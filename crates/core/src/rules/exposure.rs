@@ -4,13 +4,13 @@ use serde_json::{Value, json};
 
 use super::access::open_entrance;
 use super::services::services;
-use crate::diagnostic::Diagnostic;
+use crate::diagnostic::Finding;
 use crate::topology::Topology;
 
 /// Kinds that lead to a Service from the outside, besides those with `Route` in their names: Contour's, Istio's, Emissary's and NGINX's.
 const ENTRANCES: [&str; 6] = ["Ingress", "HTTPProxy", "VirtualService", "Mapping", "VirtualServer", "TransportServer"];
 
-pub(super) fn without_users(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn without_users(topology: &Topology, findings: &mut Vec<Finding>) {
     if topology.access.authenticates {
         return;
     }

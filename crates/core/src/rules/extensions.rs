@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::settings::Extension;
 use crate::topology::Topology;
 
 /// Each extension comes from one place, and has a file name of its own, because rqlited copies all files into one folder.
-pub(super) fn files(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn files(topology: &Topology, findings: &mut Vec<Finding>) {
     let mut files = BTreeMap::new();
     for (index, extension) in topology.settings.extensions.iter().enumerate() {
         let path = format!("/rqlite/extensions/{index}");

@@ -1,6 +1,6 @@
 //! Rules about load balancers that check the pods' health. By default they ask for `/`, which rqlited answers with a redirect.
 
-use crate::diagnostic::{Code, Diagnostic, Report, dotted};
+use crate::diagnostic::{Code, Finding, Report, dotted};
 use crate::settings::{Formation, Permission, ServiceType};
 use crate::topology::{Ingress, Topology};
 
@@ -18,7 +18,7 @@ fn permission(topology: &Topology) -> &'static str {
 }
 
 /// Checks Ingresses of controllers that create a load balancer of a cloud.
-pub(super) fn ingress(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn ingress(topology: &Topology, findings: &mut Vec<Finding>) {
     let (Some(ingress), Some(service)) = (&topology.ingress, &topology.services.client) else { return };
     let has = |name: &str| ingress.annotations.keys().any(|key| key.ends_with(name));
     let permission = permission(topology);
@@ -48,7 +48,7 @@ fn class(ingress: &Ingress) -> Option<&str> {
 }
 
 /// With `appProtocol: http`, Azure's load balancer asks for `/`. Without it, it only connects.
-pub(super) fn service(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn service(topology: &Topology, findings: &mut Vec<Finding>) {
     const ANNOTATION: &str = "service.beta.kubernetes.io/azure-load-balancer-health-probe-request-path";
     for (service, group) in super::services::services(topology) {
         let is_http = service.app_protocol.as_ref().is_some_and(|name| ["http", "https"].contains(&name.as_str()));
@@ -68,7 +68,7 @@ pub(super) fn service(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 
 /// A load balancer's gate opens when the pod is healthy. With ordered pods, the first one waits for a leader, and the leader for
 /// the next pods.
-pub(super) fn readiness_gates(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn readiness_gates(topology: &Topology, findings: &mut Vec<Finding>) {
     for set in topology.sets() {
         if !set.pod.readiness_gates.is_empty() && set.formation == Formation::Ordered && topology.cluster.seeds > 1 {
             let message = "the second pod starts only when this gate of the first one is open, but a load balancer may open it only for a pod with a leader";

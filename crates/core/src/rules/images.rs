@@ -1,6 +1,6 @@
 //! Rules about the names of images.
 
-use crate::diagnostic::{Code, Correction, Diagnostic, Finding, Report};
+use crate::diagnostic::{Code, Correction, Finding, Report};
 use crate::rqlited::tag_without_prefix;
 use crate::settings::{ExporterImage, UploaderImage};
 use crate::topology::Topology;
@@ -9,7 +9,7 @@ use crate::topology::Topology;
 const DOCKER_HUB: &str = "docker.io";
 
 /// Finds repositories that begin with a registry, which is a setting of its own.
-pub(super) fn registries(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn registries(topology: &Topology, findings: &mut Vec<Finding>) {
     let exporter = &topology.settings.metrics.exporter;
     let exporter_image = format!("{}/{}", exporter.image.registry, exporter.image.repository);
     let is_used = topology.monitoring.exporter.is_some();
@@ -34,7 +34,7 @@ pub(super) fn registries(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Finds a digest beside a tag that has another one.
-pub(super) fn digests(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn digests(topology: &Topology, findings: &mut Vec<Finding>) {
     let (image, exporter) = (&topology.settings.image, &topology.settings.metrics.exporter.image);
     let (store, uploader) = uploader_image(topology);
     for (group, tag, digest) in [
@@ -54,13 +54,13 @@ pub(super) fn digests(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 pub(super) fn tag_prefix(topology: &Topology, findings: &mut Vec<Finding>) {
     if let Some(tag) = tag_without_prefix(topology.voters.pod.image.as_str()) {
         let message = "the tags of rqlite's images have no \"v\", so pods can't pull this one";
-        let finding = Finding::from(Diagnostic::warning(Code::InvalidValue, "/image/tag", message));
+        let finding = Finding::warning(Code::InvalidValue, "/image/tag", message);
         findings.push(finding.with_correction(Correction::Value(tag.into())));
     }
 }
 
 /// A cluster that needs a mirror for rqlite usually can't reach the public registries of the other images either.
-pub(super) fn mirrors(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn mirrors(topology: &Topology, findings: &mut Vec<Finding>) {
     const PUBLIC: [&str; 4] = [DOCKER_HUB, "ghcr.io", "quay.io", "public.ecr.aws"];
     let mirror = topology.settings.image.registry.as_str();
     if PUBLIC.contains(&mirror) {
@@ -82,6 +82,6 @@ pub(super) fn mirrors(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 
 /// Returns the path and the settings of the image that uploads scheduled backups.
 fn uploader_image(topology: &Topology) -> (String, Option<&UploaderImage>) {
-    let (store, image) = topology.settings.backup_values.scheduled.store().unzip();
+    let (store, image) = topology.settings.backup.scheduled.store().unzip();
     (format!("backup/scheduled/{}/image", store.unwrap_or_default()), image)
 }

@@ -1,6 +1,6 @@
 //! Rules about the SQL for the first start.
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::internal::LARGE_STACKS;
 use crate::settings::InitSql;
 use crate::sql::{self, Pragma, Statement, Volatile};
@@ -9,7 +9,7 @@ use crate::topology::{Place, Topology};
 /// `kubectl apply` repeats the ConfigMap in an annotation, which may have 256 kB. The scripts and escapes take some of that.
 const MAX_TEXT: usize = 100_000;
 
-pub(super) fn source(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn source(topology: &Topology, findings: &mut Vec<Finding>) {
     let settings = &topology.settings.init_sql;
     if settings.sources() > 1 {
         let message = "the SQL can come from only one place";
@@ -28,7 +28,7 @@ pub(super) fn source(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-pub(super) fn with_restore(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn with_restore(topology: &Topology, findings: &mut Vec<Finding>) {
     if topology.settings.init_sql.sources() > 0 && !topology.backup.begins_with.is_empty() {
         let message = "the SQL never runs, because a new cluster restores a backup";
         findings.warning(Code::UnusedValue, "/initSql", message).hint("remove it, or remove restore");
@@ -36,14 +36,14 @@ pub(super) fn with_restore(topology: &Topology, findings: &mut Vec<Diagnostic>) 
 }
 
 /// Pod 0 keeps an upload under another name. But its keys may only allow writing, or the store may be down.
-pub(super) fn with_uploads(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn with_uploads(topology: &Topology, findings: &mut Vec<Finding>) {
     let (backup, settings) = (&topology.backup, &topology.settings);
     let outlasts_disk = |(_, place): &(&str, Place)| match place {
         Place::File(file) => !file.dir.as_str().starts_with("/rqlite/file/"),
         Place::S3(_) | Place::Gcs(_) => true,
     };
     let runs = settings.init_sql.sources() > 0 && backup.begins_with.is_empty();
-    if runs && backup.uploads.first().is_some_and(outlasts_disk) && !settings.backup_values.automatic.timestamp {
+    if runs && backup.uploads.first().is_some_and(outlasts_disk) && !settings.backup.automatic.timestamp {
         let message = "if all disks are lost and pod 0 can't read the upload of backup.automatic, the rows of initSql overwrite that only backup";
         let hint = "set backup.automatic.timestamp to true. Or, after the first upload, replace initSql by restore from the same object";
         findings.warning(Code::Contradiction, "/initSql", message).hint(hint);
@@ -51,7 +51,7 @@ pub(super) fn with_uploads(topology: &Topology, findings: &mut Vec<Diagnostic>) 
 }
 
 /// `init.sh` leaves these out where the SQL begins with them.
-pub(super) fn pragmas(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn pragmas(topology: &Topology, findings: &mut Vec<Finding>) {
     let pragmas = statements(topology).map_while(|statement| Pragma::parse(statement.text));
     let names: Vec<_> = pragmas.filter(Pragma::sets_storage).map(|pragma| pragma.name).collect();
     if !names.is_empty() {
@@ -62,7 +62,7 @@ pub(super) fn pragmas(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// The SQL itself runs on one node, so only its defaults and triggers matter: they run on each node for later writes.
-pub(super) fn hazards(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn hazards(topology: &Topology, findings: &mut Vec<Finding>) {
     let hazards: Vec<_> = statements(topology).flat_map(|statement| sql::hazards(statement.text)).collect();
     for source in [Volatile::Random, Volatile::Time] {
         let first = statements(topology).find(|it| sql::hazards(it.text).iter().any(|it| it.source == source));
@@ -74,7 +74,7 @@ pub(super) fn hazards(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// The private node of `init.sh` would crash at each attempt.
-pub(super) fn depth(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn depth(topology: &Topology, findings: &mut Vec<Finding>) {
     let (name, value) = LARGE_STACKS;
     if topology.voters.pod.extra_env().iter().any(|it| it.name.as_str() == name && it.value.as_deref() == Some(value)) {
         return;

@@ -2,7 +2,7 @@
 
 use ipnet::IpNet;
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::settings::Cidr;
 
 /// The pattern of a range accepts the addresses that the standard library reads.
@@ -17,7 +17,7 @@ pub(super) fn is_inside(inner: &Cidr, outer: &Cidr) -> bool {
 }
 
 /// Warns if a range isn't written with its first address. API servers reject this from Kubernetes 1.36 on.
-pub(super) fn first_address(range: &Cidr, path: String, findings: &mut Vec<Diagnostic>) {
+pub(super) fn first_address(range: &Cidr, path: String, findings: &mut Vec<Finding>) {
     if let Some(parsed) = parse(range).filter(|parsed| *parsed != parsed.trunc()) {
         let message = format!("{range} doesn't begin with the first address of the range");
         findings.warning(Code::InvalidValue, path, message).hint(format!("use {}", parsed.trunc()));

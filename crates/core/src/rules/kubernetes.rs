@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::diagnostic::{Code, Diagnostic, Finding};
+use crate::diagnostic::{Code, Finding};
 use crate::release::KubeVersion;
 use crate::settings::Object;
 use crate::topology::Topology;
@@ -131,10 +131,10 @@ pub(super) fn fields(topology: &Topology, findings: &mut Vec<Finding>) {
 }
 
 /// Returns the finding for a setting that needs a newer Kubernetes version.
-pub(super) fn too_old(topology: &Topology, path: String, feature: &str, needed_minor: u32) -> Diagnostic {
+pub(super) fn too_old(topology: &Topology, path: String, feature: &str, needed_minor: u32) -> Finding {
     let KubeVersion { major, minor } = topology.kube_version;
     let message = format!("{feature} needs Kubernetes 1.{needed_minor}, and the manifests are for {major}.{minor}");
-    let finding = Diagnostic::error(Code::KubernetesTooOld, path, message);
+    let finding = Finding::error(Code::KubernetesTooOld, path, message);
     finding.with_hint("remove it, or set --kube-version to the version of your cluster")
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::policy::{blocked_egress, is_open};
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::topology::Topology;
 
 /// A way in which a mesh delivers connections.
@@ -31,7 +31,7 @@ const TUNNELS: [Tunnel; 2] = [
 ];
 
 /// A NetworkPolicy sees the port of the mesh, not that of rqlite.
-pub(super) fn ports(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn ports(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(policy) = &topology.network_policy else { return };
     for set in topology.sets() {
         for Tunnel { who, port, .. } in TUNNELS.iter().filter(|it| (it.is_used)(&set.pod_labels, &set.pod_annotations))

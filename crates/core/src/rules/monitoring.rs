@@ -1,12 +1,12 @@
 //! Rules about metrics and alerts.
 
 use super::policy;
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::settings::{Duration, Otlp};
 use crate::topology::Topology;
 
 /// The other objects for monitoring need the exporter.
-pub(super) fn exporter(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn exporter(topology: &Topology, findings: &mut Vec<Finding>) {
     let monitoring = &topology.monitoring;
     let settings = &topology.settings.metrics;
     for (path, is_set) in [
@@ -29,7 +29,7 @@ pub(super) fn exporter(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// The exporter sends its password to any address that a client names.
-pub(super) fn exposed_password(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn exposed_password(topology: &Topology, findings: &mut Vec<Finding>) {
     let is_restricted = topology.network_policy.as_ref().is_some_and(|policy| !policy.scrapers.is_empty());
     if topology.monitoring.exporter.is_some() && topology.access.authenticates && !is_restricted {
         let message =
@@ -40,7 +40,7 @@ pub(super) fn exposed_password(topology: &Topology, findings: &mut Vec<Diagnosti
 }
 
 /// Finds durations that Prometheus rejects.
-pub(super) fn scrape_durations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn scrape_durations(topology: &Topology, findings: &mut Vec<Finding>) {
     let monitor = &topology.settings.metrics.pod_monitor;
     let (interval, timeout) = (monitor.interval.as_millis(), monitor.scrape_timeout.as_millis());
     for (setting, millis) in [("interval", interval), ("scrapeTimeout", timeout)] {
@@ -56,14 +56,14 @@ pub(super) fn scrape_durations(topology: &Topology, findings: &mut Vec<Diagnosti
 }
 
 /// The alert on old backups must allow more time than there is between two backups.
-pub(super) fn backup_age(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn backup_age(topology: &Topology, findings: &mut Vec<Finding>) {
     const PATH: &str = "/metrics/alerts/thresholds/backupAge";
     let mut rules = topology.monitoring.alerts.iter().flat_map(|alerts| &alerts.rules);
     if !rules.any(|rule| rule["alert"] == "RqliteBackupOld") {
         return;
     }
     let age = &topology.settings.metrics.alerts.thresholds.backup_age;
-    let interval = &topology.settings.backup_values.automatic.interval;
+    let interval = &topology.settings.backup.automatic.interval;
     if age.as_millis() == 0 {
         let hint = "remove it, or add RqliteBackupOld to metrics.alerts.disabled";
         findings.error(Code::InvalidValue, PATH, "Prometheus rejects a duration of 0").hint(hint);
@@ -74,7 +74,7 @@ pub(super) fn backup_age(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Finds settings of OpenTelemetry that rqlited 10.3 rejects or ignores.
-pub(super) fn otlp(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn otlp(topology: &Topology, findings: &mut Vec<Finding>) {
     let Otlp { endpoint, interval, insecure, ca_secret_name, secret_name } = &topology.settings.metrics.otlp;
     let path = |name: &str| format!("/metrics/otlp/{name}");
     for (name, is_set, needs_tls) in [
@@ -97,7 +97,7 @@ pub(super) fn otlp(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// The network policy must allow connections to the OpenTelemetry collector.
-pub(super) fn egress(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn egress(topology: &Topology, findings: &mut Vec<Finding>) {
     if let Some(endpoint) = &topology.settings.metrics.otlp.endpoint {
         let port = endpoint.as_str().rsplit_once(':').and_then(|(_, port)| port.parse().ok());
         findings.extend(policy::blocked_egress(topology, "/metrics/otlp/endpoint", [port]));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::diagnostic::{Code, Diagnostic, Report, dotted, pointer};
+use crate::diagnostic::{Code, Finding, Report, dotted, pointer};
 use crate::topology::Topology;
 
 /// The longest label, and thus the longest host name of a pod.
@@ -13,7 +13,7 @@ const MAX_STATEFUL_SET: usize = MAX_LABEL - 11;
 const MAX_CRON_JOB: usize = MAX_LABEL - 11;
 const FULLNAME: &str = "/fullnameOverride";
 
-pub(super) fn lengths(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn lengths(topology: &Topology, findings: &mut Vec<Finding>) {
     let mut check = |kind: &str, name: &str, max: usize, path: &str| {
         if name.len() > max {
             let message = format!("the {kind}'s name {name:?} has {} characters; {max} are allowed", name.len());
@@ -48,7 +48,7 @@ fn services(topology: &Topology) -> impl Iterator<Item = (&str, &'static str)> {
     clients.chain(headless)
 }
 
-pub(super) fn same_service_names(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn same_service_names(topology: &Topology, findings: &mut Vec<Finding>) {
     let mut settings: BTreeMap<&str, &str> = BTreeMap::new();
     let per_pod = topology.services.per_pod.iter().map(|each| (each.service.name.as_str(), "/services/perPod/enabled"));
     for (name, path) in services(topology).chain(per_pod) {
@@ -60,7 +60,7 @@ pub(super) fn same_service_names(topology: &Topology, findings: &mut Vec<Diagnos
 }
 
 /// rqlited exits if the address of a pod looks like a URL.
-pub(super) fn like_a_url(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn like_a_url(topology: &Topology, findings: &mut Vec<Finding>) {
     let name = &topology.names.fullname;
     if is_like_a_url(name) {
         let message = format!("rqlited doesn't start, because it takes {name}-0 for a URL: it begins with \"http\"");
@@ -74,7 +74,7 @@ pub(super) fn is_like_a_url(address: &str) -> bool {
     address.get(..4).is_some_and(|start| start.eq_ignore_ascii_case("http"))
 }
 
-pub(super) fn reserved_labels(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn reserved_labels(topology: &Topology, findings: &mut Vec<Finding>) {
     const NAME: &str = "app.kubernetes.io/name";
     const RESERVED: &[&str] = &[
         NAME,

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::settings::DnsPolicy;
 use crate::topology::Topology;
 
 /// Finds DNS settings that the API server rejects.
-pub(super) fn dns(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn dns(topology: &Topology, findings: &mut Vec<Finding>) {
     let surroundings = &topology.voters.pod.surroundings;
     let config = &surroundings.dns_config;
     if surroundings.dns_policy == Some(DnsPolicy::None) && config.nameservers.is_empty() {
@@ -23,7 +23,7 @@ pub(super) fn dns(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// A pod that connects to a wrong address instead of itself or another member is lost to the cluster.
-pub(super) fn host_aliases(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn host_aliases(topology: &Topology, findings: &mut Vec<Finding>) {
     for (index, alias) in topology.voters.pod.surroundings.host_aliases.iter().enumerate() {
         for (number, name) in alias.hostnames.iter().enumerate() {
             let mut members = topology.sets().flat_map(|set| &set.members);
@@ -37,7 +37,7 @@ pub(super) fn host_aliases(topology: &Topology, findings: &mut Vec<Diagnostic>) 
 }
 
 /// The address is the key of this list, and server-side apply refuses a key twice.
-pub(super) fn same_alias(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn same_alias(topology: &Topology, findings: &mut Vec<Finding>) {
     let mut addresses = BTreeSet::new();
     for (index, alias) in topology.voters.pod.surroundings.host_aliases.iter().enumerate() {
         if !addresses.insert(alias.ip.as_str()) {

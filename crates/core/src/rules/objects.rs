@@ -1,12 +1,12 @@
 //! Rules about patches and extra objects.
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::kinds;
 use crate::settings::{DnsLabel, DnsName, JsonOp, JsonOperation};
 use crate::topology::Topology;
 
 /// Checks the names of extra objects. The schema accepts more, because kinds such as `Role` can have nearly any name.
-pub(super) fn names(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn names(topology: &Topology, findings: &mut Vec<Finding>) {
     for (index, object) in topology.extra_objects.iter().enumerate() {
         let [version, kind, name] = [&object["apiVersion"], &object["kind"], &object["metadata"]["name"]]
             .map(|it| it.as_str().unwrap_or_default());
@@ -30,7 +30,7 @@ pub(super) fn names(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Checks the form of patches. Whether they fit the rendered objects is checked when they are applied.
-pub(super) fn patches(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn patches(topology: &Topology, findings: &mut Vec<Finding>) {
     for (index, patch) in topology.patches.iter().enumerate() {
         let path = format!("/patches/{index}");
         match (&patch.merge, &patch.json) {
@@ -52,7 +52,7 @@ pub(super) fn patches(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-fn json_operation(operation: &JsonOperation, path: &str, findings: &mut Vec<Diagnostic>) {
+fn json_operation(operation: &JsonOperation, path: &str, findings: &mut Vec<Finding>) {
     let (takes_value, takes_from) = match operation.op {
         JsonOp::Add | JsonOp::Replace | JsonOp::Test => (true, false),
         JsonOp::Move | JsonOp::Copy => (false, true),
@@ -63,10 +63,10 @@ fn json_operation(operation: &JsonOperation, path: &str, findings: &mut Vec<Diag
         [("value", takes_value, operation.value.is_some()), ("from", takes_from, operation.from.is_some())]
     {
         findings.push(match (is_needed, is_set) {
-            (true, false) => Diagnostic::error(Code::MissingKey, path, format!("the operation {name} needs {key}")),
+            (true, false) => Finding::error(Code::MissingKey, path, format!("the operation {name} needs {key}")),
             (false, true) => {
                 let message = format!("the operation {name} takes no {key}");
-                Diagnostic::error(Code::UnusedValue, format!("{path}/{key}"), message)
+                Finding::error(Code::UnusedValue, format!("{path}/{key}"), message)
             }
             (true, true) | (false, false) => continue,
         });

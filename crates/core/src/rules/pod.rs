@@ -1,6 +1,6 @@
 //! Rules about how pods start, stop and use resources.
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::settings::{Object, Quantity, Strategy};
 use crate::topology::{PAUSE_SECONDS, Topology, mentions_pre_stop};
 
@@ -11,7 +11,7 @@ fn sleep_seconds(handler: &Object) -> Option<i64> {
     handler.get("sleep")?.get("seconds")?.as_i64()
 }
 
-pub(super) fn termination(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn termination(topology: &Topology, findings: &mut Vec<Finding>) {
     let pod = &topology.voters.pod;
     let grace = pod.termination_grace_period_seconds;
     let remaining = grace - pod.conduct.lifecycle.pre_stop.as_ref().and_then(sleep_seconds).unwrap_or(0);
@@ -26,7 +26,7 @@ pub(super) fn termination(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Finds `preStop` handlers that replace the chart's pause by a shorter one, or by none.
-pub(super) fn pause(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn pause(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(handler) = &topology.voters.pod.conduct.lifecycle.pre_stop else { return };
     let hint = match sleep_seconds(handler) {
         Some(0..PAUSE_SECONDS) => format!("sleep for {PAUSE_SECONDS} s or more, or remove the handler"),
@@ -40,7 +40,7 @@ pub(super) fn pause(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// The chart leaves its pause out if a patch mentions `preStop`, because a handler can have only one action.
-pub(super) fn patched_pause(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn patched_pause(topology: &Topology, findings: &mut Vec<Finding>) {
     if topology.voters.pod.conduct.lifecycle.pre_stop.as_ref().and_then(sleep_seconds).is_some() {
         return;
     }
@@ -51,7 +51,7 @@ pub(super) fn patched_pause(topology: &Topology, findings: &mut Vec<Diagnostic>)
     }
 }
 
-pub(super) fn lifecycle(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn lifecycle(topology: &Topology, findings: &mut Vec<Finding>) {
     const HANDLERS: [&str; 4] = ["exec", "httpGet", "sleep", "tcpSocket"];
     let pod = &topology.voters.pod;
     let lifecycle = &pod.conduct.lifecycle;
@@ -71,7 +71,7 @@ pub(super) fn lifecycle(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-pub(super) fn update_strategy(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn update_strategy(topology: &Topology, findings: &mut Vec<Finding>) {
     for set in topology.sets() {
         let strategy = &set.update_strategy;
         if strategy.kind == Strategy::OnDelete && strategy.partition.get() > 0 {
@@ -82,14 +82,14 @@ pub(super) fn update_strategy(topology: &Topology, findings: &mut Vec<Diagnostic
     }
 }
 
-pub(super) fn resources(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn resources(topology: &Topology, findings: &mut Vec<Finding>) {
     for set in topology.sets() {
         amounts(&set.setting("/resources"), set.pod.resources.amounts(), findings);
     }
     let settings = &topology.settings;
     if let Some(job) = &topology.backup.scheduled {
         // Only the resolved request for the disk fits every limit.
-        let mut resources = settings.backup_values.scheduled.resources.clone();
+        let mut resources = settings.backup.scheduled.resources.clone();
         resources.requests.ephemeral_storage.clone_from(&job.resources.requests.ephemeral_storage);
         amounts("/backup/scheduled/resources", resources.amounts(), findings);
     }
@@ -101,7 +101,7 @@ pub(super) fn resources(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 const MIN_MEMORY: u128 = 48;
 
 /// Finds memory limits in which rqlited can stall or be killed.
-pub(super) fn memory(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn memory(topology: &Topology, findings: &mut Vec<Finding>) {
     let sets = topology.sets().map(|set| (set.setting("/resources/limits/memory"), set.pod.resources.amounts()));
     let job = topology.backup.scheduled.iter();
     let job = job.map(|job| ("/backup/scheduled/resources/limits/memory".to_owned(), job.resources.amounts()));
@@ -123,7 +123,7 @@ const IMPLAUSIBLE_CPU_MILLIS: u128 = 10_000_000;
 /// More CPUs than rqlite can use, in thousandths: 100. Probably an `m` is missing.
 const EXCESSIVE_CPU_MILLIS: u128 = 100_000;
 
-fn amounts(path: &str, amounts: [(&str, Option<&Quantity>, Option<&Quantity>); 3], findings: &mut Vec<Diagnostic>) {
+fn amounts(path: &str, amounts: [(&str, Option<&Quantity>, Option<&Quantity>); 3], findings: &mut Vec<Finding>) {
     for (resource, request, limit) in amounts {
         for (list, amount) in [("requests", request), ("limits", limit)] {
             let Some(amount) = amount.filter(|_| resource == "cpu") else { continue };

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::ip_range;
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::settings::{LabelSelector, NetworkPeer, NetworkPort, Port, Protocol};
 use crate::topology::{NetworkPolicy, Topology};
 
@@ -24,7 +24,7 @@ fn peers(policy: &NetworkPolicy) -> Vec<(&NetworkPeer, String)> {
     clients.chain(scrapers).chain(in_rules).collect()
 }
 
-pub(super) fn peer_kinds(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn peer_kinds(topology: &Topology, findings: &mut Vec<Finding>) {
     for (peer, path) in topology.network_policy.iter().flat_map(peers) {
         let has_selector = peer.pod_selector.is_some() || peer.namespace_selector.is_some();
         let message = match (has_selector, peer.ip_block.is_some()) {
@@ -36,7 +36,7 @@ pub(super) fn peer_kinds(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-pub(super) fn label_conditions(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn label_conditions(topology: &Topology, findings: &mut Vec<Finding>) {
     for (peer, path) in topology.network_policy.iter().flat_map(peers) {
         for (name, selector) in [("podSelector", &peer.pod_selector), ("namespaceSelector", &peer.namespace_selector)] {
             if let Some(selector) = selector {
@@ -47,19 +47,19 @@ pub(super) fn label_conditions(topology: &Topology, findings: &mut Vec<Diagnosti
 }
 
 /// Finds label conditions that the API server rejects.
-pub(super) fn conditions(selector: &LabelSelector, path: &str, findings: &mut Vec<Diagnostic>) {
+pub(super) fn conditions(selector: &LabelSelector, path: &str, findings: &mut Vec<Finding>) {
     for (i, condition) in selector.match_expressions.iter().enumerate() {
         let path = format!("{path}/{i}/values");
         let operator = condition.operator;
         findings.push(match (operator.takes_values(), condition.values.is_empty()) {
-            (true, true) => Diagnostic::error(Code::MissingKey, path, format!("{operator:?} needs values")),
-            (false, false) => Diagnostic::error(Code::UnusedValue, path, format!("{operator:?} takes no values")),
+            (true, true) => Finding::error(Code::MissingKey, path, format!("{operator:?} needs values")),
+            (false, false) => Finding::error(Code::UnusedValue, path, format!("{operator:?} takes no values")),
             (true, false) | (false, true) => continue,
         });
     }
 }
 
-pub(super) fn ip_blocks(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn ip_blocks(topology: &Topology, findings: &mut Vec<Finding>) {
     let peers = topology.network_policy.iter().flat_map(peers);
     for (block, path) in peers.filter_map(|(peer, path)| Some((peer.ip_block.as_ref()?, path))) {
         for (i, exception) in block.except.iter().enumerate() {
@@ -75,7 +75,7 @@ pub(super) fn ip_blocks(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-pub(super) fn port_ranges(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn port_ranges(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(policy) = &topology.network_policy else { return };
     let ingress = policy.ingress.iter().enumerate().map(|(i, rule)| (&rule.ports, format!("{INGRESS}/{i}/ports")));
     let egress = policy.egress.iter().enumerate().map(|(i, rule)| (&rule.ports, format!("{EGRESS}/{i}/ports")));
@@ -97,7 +97,7 @@ pub(super) fn port_ranges(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Warns about ports of extra containers that no rule opens.
-pub(super) fn blocked_ports(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn blocked_ports(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(policy) = &topology.network_policy else { return };
     for (i, container) in topology.voters.pod.containers.iter().enumerate() {
         for fields in container.fields.get("ports").and_then(Value::as_array).into_iter().flatten() {
@@ -131,7 +131,7 @@ pub(super) fn blocked_egress(
     topology: &Topology,
     setting: &str,
     ports: impl IntoIterator<Item = Option<i64>>,
-) -> Option<Diagnostic> {
+) -> Option<Finding> {
     let policy = topology.network_policy.as_ref().filter(|policy| !policy.egress_to_all)?;
     let has_tcp = |ports: &[NetworkPort]| ports.is_empty() || ports.iter().any(|open| open.protocol == Protocol::TCP);
     let allows = |port: Option<i64>| {
@@ -142,11 +142,11 @@ pub(super) fn blocked_egress(
         return None;
     }
     let message = "the network policy blocks connections from the pods to this address";
-    let finding = Diagnostic::warning(Code::BlockedPort, setting, message);
+    let finding = Finding::warning(Code::BlockedPort, setting, message);
     Some(finding.with_hint("add a rule to networkPolicy.egress.rules"))
 }
 
-pub(super) fn unused_egress_rules(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn unused_egress_rules(topology: &Topology, findings: &mut Vec<Finding>) {
     if topology.network_policy.iter().any(|policy| policy.egress_to_all && !policy.egress.is_empty()) {
         let message = "these rules have no effect, because allowAll is true";
         findings.error(Code::UnusedValue, EGRESS, message).hint("set networkPolicy.egress.allowAll to false");
@@ -154,7 +154,7 @@ pub(super) fn unused_egress_rules(topology: &Topology, findings: &mut Vec<Diagno
 }
 
 /// The pods need a DNS server. A rule may open its port, too: over UDP, and with any number.
-pub(super) fn dns(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn dns(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(policy) = topology.network_policy.as_ref().filter(|policy| !policy.egress_to_all) else { return };
     let may_be_dns =
         |ports: &Vec<NetworkPort>| ports.is_empty() || ports.iter().any(|port| port.protocol == Protocol::UDP);

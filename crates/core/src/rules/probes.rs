@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::settings::Permission;
 use crate::topology::{HTTP_PORT, Probe, Probes, Topology};
 
@@ -14,7 +14,7 @@ fn probes(topology: &Topology) -> impl Iterator<Item = (&'static str, &Probe)> {
     probes.into_iter().filter_map(|(name, probe)| Some((name, probe.as_ref()?)))
 }
 
-pub(super) fn handlers(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn handlers(topology: &Topology, findings: &mut Vec<Finding>) {
     const HANDLERS: [&str; 4] = ["exec", "grpc", "httpGet", "tcpSocket"];
     for (name, probe) in probes(topology) {
         if probe.handler.len() != 1 || !probe.handler.keys().all(|key| HANDLERS.contains(&key.as_str())) {
@@ -26,7 +26,7 @@ pub(super) fn handlers(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Finds a readiness probe that lets an update delete the last copies of the data.
-pub(super) fn early_readiness(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn early_readiness(topology: &Topology, findings: &mut Vec<Finding>) {
     let voters = &topology.voters;
     let waits = |probe: &Probe| Probe::waits_for_cluster(&probe.handler);
     if voters.storage.ephemeral && voters.replicas > Some(1) && !voters.pod.probes.readiness.as_ref().is_some_and(waits)
@@ -38,7 +38,7 @@ pub(super) fn early_readiness(topology: &Topology, findings: &mut Vec<Diagnostic
 }
 
 /// `/readyz` and `/status` need read-only connections. `is_deadlocked` in `env.sh` explains the deadlock.
-pub(super) fn read_connections(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn read_connections(topology: &Topology, findings: &mut Vec<Finding>) {
     /// The pools of a few clients can use up fewer connections.
     const ENOUGH: i64 = 32;
     if (1..ENOUGH).contains(&topology.settings.read_connections.unwrap_or_default()) {
@@ -49,7 +49,7 @@ pub(super) fn read_connections(topology: &Topology, findings: &mut Vec<Diagnosti
 }
 
 /// Finds HTTP probes that rqlited answers with an error.
-pub(super) fn http_requests(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn http_requests(topology: &Topology, findings: &mut Vec<Finding>) {
     for (name, probe) in probes(topology).filter(|(_, probe)| probe.is_foreign) {
         let Some(request) = probe.handler.get("httpGet").filter(|request| is_for_rqlited(request)) else { continue };
         let setting = format!("/{name}/handler");
@@ -74,7 +74,7 @@ fn is_for_rqlited(request: &Value) -> bool {
     is_http_port && request.get("host").is_none()
 }
 
-fn tls(topology: &Topology, setting: &str, request: &Value, findings: &mut Vec<Diagnostic>) {
+fn tls(topology: &Topology, setting: &str, request: &Value, findings: &mut Vec<Finding>) {
     let access = &topology.access;
     let uses_https = request.get("scheme").and_then(Value::as_str) == Some("HTTPS");
     let (message, hint) = match (access.https, uses_https) {
@@ -91,7 +91,7 @@ fn tls(topology: &Topology, setting: &str, request: &Value, findings: &mut Vec<D
     findings.error(Code::ProbeFails, setting, message).hint(hint);
 }
 
-fn password(topology: &Topology, setting: &str, request: &Value, path: &str, findings: &mut Vec<Diagnostic>) {
+fn password(topology: &Topology, setting: &str, request: &Value, path: &str, findings: &mut Vec<Finding>) {
     let access = &topology.access;
     let permissions = [("/readyz", Permission::Ready), ("/status", Permission::Status), ("/nodes", Permission::Status)];
     let Some((_, needed)) = permissions.into_iter().find(|(prefix, _)| path.starts_with(prefix)) else { return };
@@ -104,11 +104,11 @@ fn password(topology: &Topology, setting: &str, request: &Value, path: &str, fin
     }
     let finding = if access.users.is_some() {
         let message = format!("the probe always fails, because {path} requires a password, and the kubelet has none");
-        Diagnostic::error(Code::ProbeFails, setting, message)
+        Finding::error(Code::ProbeFails, setting, message)
     } else {
         // The users are in an existing Secret, which may have the user `*`.
         let message = format!("the probe fails unless the Secret of users allows {path} without a password");
-        Diagnostic::warning(Code::ProbeFails, setting, message)
+        Finding::warning(Code::ProbeFails, setting, message)
     };
     findings.push(finding.with_hint(DEFAULT_HANDLER));
 }

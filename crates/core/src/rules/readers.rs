@@ -1,12 +1,12 @@
 //! Rules about the reader pool.
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::settings::Readers;
 use crate::topology::Topology;
 
 const AUTOSCALING: &str = "/readers/autoscaling";
 
-pub(super) fn unused(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn unused(topology: &Topology, findings: &mut Vec<Finding>) {
     if topology.readers.is_none() && topology.settings.readers != Readers::default() {
         let message = "these settings have no effect, because there are no readers";
         findings.warning(Code::UnusedValue, "/readers", message).hint("set readers.replicas or readers.autoscaling");
@@ -14,7 +14,7 @@ pub(super) fn unused(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// A fixed number would undo the autoscaler's changes whenever the manifests are applied.
-pub(super) fn replicas(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn replicas(topology: &Topology, findings: &mut Vec<Finding>) {
     if topology.autoscaler.is_some() && topology.settings.readers.replicas.get() > 0 {
         let message = "replicas can't be combined with autoscaling";
         let hint = "set readers.autoscaling.minReplicas instead";
@@ -22,7 +22,7 @@ pub(super) fn replicas(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-pub(super) fn autoscaling(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn autoscaling(topology: &Topology, findings: &mut Vec<Finding>) {
     let (Some(autoscaler), Some(set)) = (&topology.autoscaler, &topology.readers) else { return };
     let (min, max) = (autoscaler.min_replicas, autoscaler.max_replicas);
     if min > max {

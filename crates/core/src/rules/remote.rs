@@ -1,6 +1,6 @@
 //! Rules about stores of rclone, and about encrypted backups.
 
-use crate::diagnostic::{Code, Diagnostic, Report, closest, pointer};
+use crate::diagnostic::{Code, Finding, Report, closest, pointer};
 use crate::rclone::{Backend, SECRET_FOLDER};
 use crate::settings::{Remote, Text};
 use crate::topology::Topology;
@@ -40,8 +40,8 @@ fn is_common_secret(name: &str) -> bool {
     SECRETS.iter().any(matches) && name != "pin_host_key"
 }
 
-pub(super) fn store(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let settings = &topology.settings.backup_values.scheduled;
+pub(super) fn store(topology: &Topology, findings: &mut Vec<Finding>) {
+    let settings = &topology.settings.backup.scheduled;
     let Some(remote) = &settings.remote else { return };
     if settings.s3.is_some() {
         let message = "the job uses only one store, and s3 is set, too";
@@ -75,8 +75,8 @@ pub(super) fn store(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Compares the type and the options with the table of rclone's stores.
-pub(super) fn options(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let Some(remote) = &topology.settings.backup_values.scheduled.remote else { return };
+pub(super) fn options(topology: &Topology, findings: &mut Vec<Finding>) {
+    let Some(remote) = &topology.settings.backup.scheduled.remote else { return };
     let (kind, path) = (remote.kind.as_str(), format!("{REMOTE}/options"));
     let Some(backend) = Backend::find(kind) else { return findings.push(unknown_type(kind)) };
     for option in backend.missing(|option| has_option(remote, option)) {
@@ -102,7 +102,7 @@ fn has_option(remote: &Remote, option: &str) -> bool {
     remote.options.iter().any(|(name, value)| name.as_str() == option && !value.as_str().is_empty())
 }
 
-fn unknown_type(kind: &str) -> Diagnostic {
+fn unknown_type(kind: &str) -> Finding {
     let names = || Backend::all().flat_map(Backend::names);
     let plain = kind.replace('-', "");
     let mut similar: Vec<_> = names().filter(|name| name.contains(&plain) || plain.starts_with(name)).collect();
@@ -115,12 +115,12 @@ fn unknown_type(kind: &str) -> Diagnostic {
         format!("did you mean {}?", similar.join(" or "))
     };
     let message = format!("rclone has no store of the type {kind}, unless a new version has added it");
-    Diagnostic::warning(Code::InvalidValue, format!("{REMOTE}/type"), message).with_hint(hint)
+    Finding::warning(Code::InvalidValue, format!("{REMOTE}/type"), message).with_hint(hint)
 }
 
 /// A rule can't see the keys of the Secret, so only an option proves that the server's key is checked.
-pub(super) fn host_key(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let Some(remote) = &topology.settings.backup_values.scheduled.remote else { return };
+pub(super) fn host_key(topology: &Topology, findings: &mut Vec<Finding>) {
+    let Some(remote) = &topology.settings.backup.scheduled.remote else { return };
     if remote.kind.as_str() == "sftp"
         && !["known_hosts_file", "host_keys", "ssh"].iter().any(|it| has_option(remote, it))
     {
@@ -133,8 +133,8 @@ pub(super) fn host_key(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// rclone would save a new refresh token in its configuration file, which ends with the job's pod.
-pub(super) fn token(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let Some(remote) = &topology.settings.backup_values.scheduled.remote else { return };
+pub(super) fn token(topology: &Topology, findings: &mut Vec<Finding>) {
+    let Some(remote) = &topology.settings.backup.scheduled.remote else { return };
     let (effect, hint) = match remote.kind.as_str() {
         _ if ["box_config_file", "client_credentials"].iter().any(|it| has_option(remote, it)) => return,
         "box" => ("after the first use", "log in as a Box app with JWT, and set the option box_config_file"),
@@ -147,8 +147,8 @@ pub(super) fn token(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     findings.warning(Code::InvalidValue, format!("{REMOTE}/type"), message).hint(hint);
 }
 
-pub(super) fn encryption(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let settings = &topology.settings.backup_values.scheduled;
+pub(super) fn encryption(topology: &Topology, findings: &mut Vec<Finding>) {
+    let settings = &topology.settings.backup.scheduled;
     if settings.encryption.is_some() && settings.store().is_none() {
         let message = "backups on a volume aren't encrypted";
         let hint = "set s3 or remote, or remove it and use a StorageClass that encrypts";
@@ -157,7 +157,7 @@ pub(super) fn encryption(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// rqlited can't encrypt its own uploads.
-pub(super) fn plain_uploads(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn plain_uploads(topology: &Topology, findings: &mut Vec<Finding>) {
     if let Some(setting) = topology.plain_upload() {
         let message =
             "backup.scheduled.encryption doesn't cover these uploads, so whoever can read their store has all rows";

@@ -1,6 +1,6 @@
 //! Rules about the Ingress and the routes of the Gateway API.
 
-use crate::diagnostic::{Code, Diagnostic, Report, dotted};
+use crate::diagnostic::{Code, Finding, Report, dotted};
 use crate::settings::{IngressPath, ParentRef, PathType};
 use crate::topology::{Ingress, OPTIONAL_APIS, Topology};
 
@@ -19,7 +19,7 @@ pub(super) fn rendered_routes(topology: &Topology) -> impl Iterator<Item = (&'st
     routes.into_iter().filter_map(|(is_rendered, kind, setting)| is_rendered.then_some((kind, setting)))
 }
 
-pub(super) fn backend(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn backend(topology: &Topology, findings: &mut Vec<Finding>) {
     if topology.services.client.is_none() {
         for (kind, path) in rendered_routes(topology) {
             let message = format!("{kind} needs the Service for clients, which is disabled");
@@ -40,7 +40,7 @@ fn plain_ingress(topology: &Topology) -> Option<&Ingress> {
     })
 }
 
-pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Finding>) {
     if topology.access.has_passwords() && plain_ingress(topology).is_some_and(|ingress| ingress.tls.is_empty()) {
         let message = "clients send their passwords to the Ingress without encryption";
         findings.warning(Code::PlainPasswords, HOSTS, message).hint("add a certificate to ingress.tls");
@@ -48,8 +48,8 @@ pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Diagnostic
 }
 
 /// With `tls.client` the pods only accept HTTPS, but most controllers connect with plain HTTP by default.
-pub(super) fn https_backend(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let Some(tls) = &topology.access.tls_values.client else { return };
+pub(super) fn https_backend(topology: &Topology, findings: &mut Vec<Finding>) {
+    let Some(tls) = &topology.access.tls.client else { return };
     let mut warn = |path: &str, message: &str, hint: &str| {
         findings.warning(Code::Contradiction, path, message).hint(hint);
     };
@@ -81,7 +81,7 @@ pub(super) fn https_backend(topology: &Topology, findings: &mut Vec<Diagnostic>)
     }
 }
 
-pub(super) fn hosts(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn hosts(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(ingress) = &topology.ingress else { return };
     for (i, host) in ingress.hosts.iter().enumerate() {
         if ingress.hosts[..i].iter().any(|other| other.host == host.host) {
@@ -109,7 +109,7 @@ fn matches(name: &str, host: &str) -> bool {
 }
 
 /// The API server rejects an Ingress whose class differs from that in the old annotation.
-pub(super) fn class(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn class(topology: &Topology, findings: &mut Vec<Finding>) {
     const ANNOTATION: &str = "kubernetes.io/ingress.class";
     let Some(ingress) = &topology.ingress else { return };
     let annotation = ingress.annotations.get(ANNOTATION).or_else(|| topology.metadata.annotations.get(ANNOTATION));
@@ -122,7 +122,7 @@ pub(super) fn class(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Finds paths that Kubernetes rejects because they are ambiguous.
-pub(super) fn paths(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn paths(topology: &Topology, findings: &mut Vec<Finding>) {
     let hosts = topology.ingress.iter().flat_map(|ingress| ingress.hosts.iter().enumerate());
     let ingress = hosts.flat_map(|(i, host)| {
         let setting =
@@ -145,7 +145,7 @@ pub(super) fn paths(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// The lists of routes have a maximum length.
-pub(super) fn route_lists(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn route_lists(topology: &Topology, findings: &mut Vec<Finding>) {
     let (http, tls) = (&topology.gateway.http_route, &topology.gateway.tls_route);
     for (route, setting) in [(http, "httpRoute"), (tls, "tlsRoute")] {
         let Some(route) = route else { continue };
@@ -167,7 +167,7 @@ pub(super) fn route_lists(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// If a route lists a Gateway twice, the Gateway API needs the names of the listeners (standard channel).
-pub(super) fn parents(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn parents(topology: &Topology, findings: &mut Vec<Finding>) {
     let gateway = &topology.gateway;
     for (route, setting) in [(&gateway.http_route, "httpRoute"), (&gateway.tls_route, "tlsRoute")] {
         let parents = route.as_ref().map_or(&[][..], |route| &route.parent_refs);
@@ -187,14 +187,14 @@ fn is_same_parent(a: &ParentRef, b: &ParentRef) -> bool {
     gateway(a) == gateway(b) && (is_any_section || a.section_name == b.section_name)
 }
 
-pub(super) fn unrendered(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn unrendered(topology: &Topology, findings: &mut Vec<Finding>) {
     for (setting, needed) in &topology.unused_routes {
         let message = format!("this has no effect without {}", dotted(needed));
         findings.error(Code::UnusedValue, *setting, message);
     }
 }
 
-pub(super) fn missing_apis(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn missing_apis(topology: &Topology, findings: &mut Vec<Finding>) {
     for api in OPTIONAL_APIS.iter().filter(|api| (api.is_rendered)(topology)) {
         if !topology.api_versions.has(api.api_version, api.kind) {
             let message =

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::diagnostic::{Code, Diagnostic, MAX_FINDINGS, Report, closest, dotted};
+use crate::diagnostic::{Code, Finding, MAX_FINDINGS, Report, closest, dotted};
 use crate::rqlited::{FLAGS, Flag, Kind, Version};
 use crate::settings::Duration;
 use crate::topology::{Argument, RaftTuning, Topology, flag_name, lies_in};
@@ -69,7 +69,7 @@ const MIN_TESTED_VERSION: Version = Version { major: 10, minor: 0, patch: 0 };
 /// The newest version whose flags are in the table. Later ones can have more.
 const NEWEST_KNOWN_VERSION: Version = Version { major: 10, minor: 3, patch: u32::MAX };
 
-pub(super) fn version(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn version(topology: &Topology, findings: &mut Vec<Finding>) {
     let is_tried = |version: &Version| *version >= MIN_TESTED_VERSION && version.major <= NEWEST_KNOWN_VERSION.major;
     let Some(version) = topology.rqlite_version.filter(|version| !is_tried(version)) else { return };
     let message = if version > NEWEST_KNOWN_VERSION {
@@ -88,7 +88,7 @@ pub(super) fn version(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     findings.warning(Code::UntriedVersion, "/image/tag", message).hint(hint);
 }
 
-pub(super) fn newer_version(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn newer_version(topology: &Topology, findings: &mut Vec<Finding>) {
     let is_newer = |version: &Version| *version > NEWEST_KNOWN_VERSION && version.major == NEWEST_KNOWN_VERSION.major;
     let Some(version) = topology.rqlite_version.filter(is_newer) else { return };
     let tag = topology.settings.image.tag.as_ref().map_or_else(|| version.to_string(), ToString::to_string);
@@ -118,7 +118,7 @@ fn is_extra(argument: &Argument) -> bool {
     argument.setting.starts_with("/extraArgs/")
 }
 
-pub(super) fn reserved_flags(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn reserved_flags(topology: &Topology, findings: &mut Vec<Finding>) {
     for argument in extra_arguments(topology).filter(|argument| RESERVED_FLAGS.contains(&argument.flag())) {
         let name = argument.flag();
         let message = format!("the start script sets -{name} for each pod");
@@ -134,7 +134,7 @@ pub(super) fn reserved_flags(topology: &Topology, findings: &mut Vec<Diagnostic>
 }
 
 /// If probes and scripts don't know about such a flag, they fail, and the pod restarts forever.
-pub(super) fn flags_of_settings(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn flags_of_settings(topology: &Topology, findings: &mut Vec<Finding>) {
     for argument in extra_arguments(topology) {
         let Some((name, setting)) = flag_of_setting(argument) else { continue };
         let message = format!("the pods' probes and scripts don't know about -{name}");
@@ -152,7 +152,7 @@ fn is_rejected(argument: &Argument) -> bool {
 }
 
 /// If a flag is set twice, rqlited uses the last value.
-pub(super) fn repeated_flags(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn repeated_flags(topology: &Topology, findings: &mut Vec<Finding>) {
     let arguments = &topology.voters.arguments;
     let mut first_places = BTreeMap::new();
     for (index, argument) in arguments.iter().enumerate() {
@@ -167,7 +167,7 @@ pub(super) fn repeated_flags(topology: &Topology, findings: &mut Vec<Diagnostic>
 
 /// Finds the arguments in a finished manifest with which rqlited doesn't start. The findings have no path.
 #[doc(hidden)] // for the checks of finished manifests
-pub fn check_command_line(words: &[&str], version: Option<Version>) -> Vec<Diagnostic> {
+pub fn check_command_line(words: &[&str], version: Option<Version>) -> Vec<Finding> {
     let (mut arguments, mut findings) = (Vec::new(), Vec::new());
     let mut words = words.iter();
     while let Some(word) = words.next() {
@@ -190,15 +190,15 @@ pub fn check_command_line(words: &[&str], version: Option<Version>) -> Vec<Diagn
     findings
 }
 
-pub(super) fn known_flags(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn known_flags(topology: &Topology, findings: &mut Vec<Finding>) {
     check_names(&topology.voters.arguments, topology.rqlite_version, findings);
 }
 
-fn check_names(arguments: &[Argument], version: Option<Version>, findings: &mut Vec<Diagnostic>) {
+fn check_names(arguments: &[Argument], version: Option<Version>, findings: &mut Vec<Finding>) {
     let version = version.filter(|version| *version >= MIN_VERSION);
     for argument in arguments.iter().filter(|argument| !RESERVED_FLAGS.contains(&argument.flag())) {
         let name = argument.flag();
-        let finding = |message| Diagnostic::error(Code::UnknownFlag, &argument.setting, message);
+        let finding = |message| Finding::error(Code::UnknownFlag, &argument.setting, message);
         let Some(flag) = Flag::find(name) else {
             if let Some(version) = version.filter(|version| *version > NEWEST_KNOWN_VERSION) {
                 let message = format!("-{name} is new, or rqlited {version} doesn't start with it");
@@ -227,14 +227,14 @@ fn check_names(arguments: &[Argument], version: Option<Version>, findings: &mut 
 }
 
 /// Finds values that Go's package `flag` can't parse. rqlited then exits.
-pub(super) fn flag_values(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn flag_values(topology: &Topology, findings: &mut Vec<Finding>) {
     check_values(extra_arguments(topology).filter(|argument| !is_rejected(argument)), findings);
 }
 
-fn check_values<'a>(arguments: impl Iterator<Item = &'a Argument>, findings: &mut Vec<Diagnostic>) {
+fn check_values<'a>(arguments: impl Iterator<Item = &'a Argument>, findings: &mut Vec<Finding>) {
     for argument in arguments {
         let Some(Flag { name, kind, .. }) = Flag::find(argument.flag()) else { continue };
-        let finding = |message| Diagnostic::error(Code::InvalidValue, &argument.setting, message);
+        let finding = |message| Finding::error(Code::InvalidValue, &argument.setting, message);
         findings.push(match argument.value() {
             None if *kind == Kind::Bool => continue,
             Some(value) if kind.takes(value) => continue,
@@ -247,11 +247,11 @@ fn check_values<'a>(arguments: impl Iterator<Item = &'a Argument>, findings: &mu
 }
 
 /// Checks what Raft requires of its timeouts.
-pub(super) fn raft_timeouts(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn raft_timeouts(topology: &Topology, findings: &mut Vec<Finding>) {
     check_timeouts(&topology.voters.arguments, findings);
 }
 
-fn check_timeouts(arguments: &[Argument], findings: &mut Vec<Diagnostic>) {
+fn check_timeouts(arguments: &[Argument], findings: &mut Vec<Finding>) {
     const HEARTBEAT: &str = "raft-heartbeat-timeout";
     const ELECTION: &str = "raft-election-timeout";
     const LEASE: &str = "raft-leader-lease-timeout";
@@ -283,7 +283,7 @@ fn check_timeouts(arguments: &[Argument], findings: &mut Vec<Diagnostic>) {
 }
 
 /// rqlited exits if it can't read an extension or can't write a profile.
-pub(super) fn paths(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn paths(topology: &Topology, findings: &mut Vec<Finding>) {
     const IMAGE_EXTENSIONS: &str = "/opt/extensions";
     let pod = &topology.voters.pod;
     let user_mounts = pod.volume_mounts.iter().map(|mount| mount.mount_path.as_str());

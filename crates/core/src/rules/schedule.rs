@@ -1,19 +1,28 @@
 //! Rules about the schedule of the backup job.
 
-use crate::compat;
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::schedule::{Schedule, ScheduleError};
-use crate::settings::latest::ScheduledBackup;
-use crate::settings::{BackupVolume, CronSchedule, TimeZone};
+use crate::settings::{BackupVolume, CronSchedule, Quantity, ScheduledBackup, TimeZone};
 use crate::topology::Topology;
 
 const GROUP: &str = "/backup/scheduled";
 const SCHEDULE: &str = "/backup/scheduled/schedule";
 
-pub(super) fn job(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let settings = &topology.settings.backup_values.scheduled;
+/// Whether the job has its defaults, or those that an older copy of the chart repeats in its `values.yaml`.
+fn is_default(job: &ScheduledBackup) -> bool {
+    let with_disk_limit = |limit| {
+        let mut job = ScheduledBackup::default();
+        job.resources.requests.ephemeral_storage = Some(Quantity::known("64Mi"));
+        job.resources.limits.ephemeral_storage = Some(Quantity::known(limit));
+        job
+    };
+    [ScheduledBackup::default(), with_disk_limit("10Gi"), with_disk_limit("50Gi")].contains(job)
+}
+
+pub(super) fn job(topology: &Topology, findings: &mut Vec<Finding>) {
+    let settings = &topology.settings.backup.scheduled;
     if settings.schedule.is_none() {
-        if *settings != ScheduledBackup::default() && !compat::released_backup_jobs().contains(settings) {
+        if !is_default(settings) {
             let message = "there are no backups without a schedule";
             findings.error(Code::MissingKey, GROUP, message).hint("set schedule, such as \"@daily\"");
         }
@@ -37,7 +46,7 @@ pub(super) fn job(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Finds schedules that match the schema's pattern but that the API server rejects.
-pub(super) fn fields(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn fields(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(Err(errors)) = schedule(topology).map(Schedule::parse) else { return };
     for error in errors {
         let (message, hint) = match error {
@@ -56,7 +65,7 @@ pub(super) fn fields(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Finds schedules for days that never come, such as 30 February. Kubernetes accepts them.
-pub(super) fn days(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn days(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(Ok(schedule)) = schedule(topology).map(Schedule::parse) else { return };
     if let Some(day) = schedule.impossible_day() {
         let message = format!("the job never runs, because no month of {} has a day {day}", schedule.months_text);
@@ -65,24 +74,24 @@ pub(super) fn days(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 fn schedule(topology: &Topology) -> Option<&str> {
-    topology.settings.backup_values.scheduled.schedule.as_ref().map(CronSchedule::as_str)
+    topology.settings.backup.scheduled.schedule.as_ref().map(CronSchedule::as_str)
 }
 
 /// The names in the IANA time zone database, version 2025c, which is in the public domain.
 const ZONES: &str = include_str!("time_zones.txt");
 
 /// Checks the time zone. An unknown one is only a warning, because the API server may have a newer list.
-pub(super) fn time_zone(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let Some(zone) = topology.settings.backup_values.scheduled.time_zone.as_ref().map(TimeZone::as_str) else { return };
+pub(super) fn time_zone(topology: &Topology, findings: &mut Vec<Finding>) {
+    let Some(zone) = topology.settings.backup.scheduled.time_zone.as_ref().map(TimeZone::as_str) else { return };
     let path = format!("{GROUP}/timeZone");
     let finding = if zone.eq_ignore_ascii_case("Local") {
-        Diagnostic::error(Code::InvalidValue, path, "Kubernetes rejects the time zone Local")
+        Finding::error(Code::InvalidValue, path, "Kubernetes rejects the time zone Local")
     } else if zone.split('/').any(|part| part.len() > 14 || part.starts_with('-')) {
         // Parts of names in the IANA database have at most 14 characters. Kubernetes rejects all other names.
-        Diagnostic::error(Code::InvalidValue, path, format!("{zone} is not a time zone of the IANA database"))
+        Finding::error(Code::InvalidValue, path, format!("{zone} is not a time zone of the IANA database"))
     } else if !ZONES.split_ascii_whitespace().any(|known| known == zone) {
         let message = format!("the IANA database probably has no time zone {zone}");
-        Diagnostic::warning(Code::InvalidValue, path, message)
+        Finding::warning(Code::InvalidValue, path, message)
     } else {
         return;
     };

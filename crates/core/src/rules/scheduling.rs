@@ -2,20 +2,20 @@
 
 use std::collections::BTreeSet;
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::settings::{Formation, TaintEffect, Toleration, TolerationOperator, WhenUnsatisfiable};
 use crate::topology::{PodSet, Topology};
 
 const HOSTNAME: &str = "kubernetes.io/hostname";
 
-pub(super) fn own_nodes(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn own_nodes(topology: &Topology, findings: &mut Vec<Finding>) {
     for set in sets_of_several_pods(topology).filter(|set| set.pod.scheduling.required.contains(&HOSTNAME)) {
         let hint = "keep a spare node, so that a pod can move when its node fails";
         findings.push(pending(set, "/antiAffinity/host", "nodes").with_hint(hint));
     }
 }
 
-pub(super) fn own_zones(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn own_zones(topology: &Topology, findings: &mut Vec<Finding>) {
     for set in
         sets_of_several_pods(topology).filter(|set| set.pod.scheduling.required.iter().any(|key| *key != HOSTNAME))
     {
@@ -29,10 +29,10 @@ fn sets_of_several_pods(topology: &Topology) -> impl Iterator<Item = &PodSet> {
     topology.sets().filter(|set| set.members.len() > 1)
 }
 
-fn pending(set: &PodSet, path: &str, places: &str) -> Diagnostic {
+fn pending(set: &PodSet, path: &str, places: &str) -> Finding {
     let count = set.members.len();
     let message = format!("{count} pods need {count} {places}; with fewer, some pods stay Pending");
-    Diagnostic::warning(Code::HardAntiAffinity, set.setting(path), message)
+    Finding::warning(Code::HardAntiAffinity, set.setting(path), message)
 }
 
 /// Returns the tolerations of all pod sets, with their JSON pointers.
@@ -44,7 +44,7 @@ fn all_tolerations(topology: &Topology) -> impl Iterator<Item = (&Toleration, St
 }
 
 /// Finds tolerations that the API server rejects.
-pub(super) fn tolerations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn tolerations(topology: &Topology, findings: &mut Vec<Finding>) {
     for (toleration, path) in all_tolerations(topology) {
         let mut reject = |key: &str, message: &str, hint: &str| {
             findings.error(Code::InvalidValue, format!("{path}/{key}"), message).hint(hint);
@@ -64,11 +64,11 @@ pub(super) fn tolerations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Finds spread constraints that the API server rejects.
-pub(super) fn topology_spread(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn topology_spread(topology: &Topology, findings: &mut Vec<Finding>) {
     topology.sets().for_each(|set| spread_constraints(set, findings));
 }
 
-fn spread_constraints(set: &PodSet, findings: &mut Vec<Diagnostic>) {
+fn spread_constraints(set: &PodSet, findings: &mut Vec<Finding>) {
     let mut seen = BTreeSet::new();
     for (index, constraint) in set.pod.scheduling.topology_spread.iter().enumerate() {
         let path = set.setting(&format!("/topologySpreadConstraints/{index}"));
@@ -92,7 +92,7 @@ fn spread_constraints(set: &PodSet, findings: &mut Vec<Diagnostic>) {
 }
 
 /// With ordered pods, one that can't be scheduled keeps all later ones from being created.
-pub(super) fn strict_spread(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn strict_spread(topology: &Topology, findings: &mut Vec<Finding>) {
     let voters = &topology.voters;
     if voters.formation != Formation::Ordered || topology.cluster.replicas < 2 {
         return;
@@ -112,7 +112,7 @@ fn prevents_eviction(toleration: &Toleration) -> bool {
 }
 
 /// Kubernetes evicts the pods of a dead node through taints, also through `out-of-service`, and cordons a node with one.
-pub(super) fn all_taints(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn all_taints(topology: &Topology, findings: &mut Vec<Finding>) {
     for (toleration, path) in all_tolerations(topology).filter(|(it, _)| prevents_eviction(it)) {
         if toleration.key.is_none() && toleration.operator == Some(TolerationOperator::Exists) {
             let message = "this tolerates every taint, so a pod stays on a dead node forever";
@@ -122,7 +122,7 @@ pub(super) fn all_taints(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Such a toleration replaces the default one, which ends after five minutes.
-pub(super) fn unreachable_node(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn unreachable_node(topology: &Topology, findings: &mut Vec<Finding>) {
     for (toleration, path) in all_tolerations(topology).filter(|(it, _)| prevents_eviction(it)) {
         if toleration.key.as_ref().is_some_and(|key| key.as_str() == "node.kubernetes.io/unreachable")
             && toleration.value.as_ref().is_none_or(|value| value.as_str().is_empty())

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::settings::{AppArmorType, Id, SeccompType};
 use crate::topology::{Topology, may_leave_folder};
 
@@ -16,7 +16,7 @@ fn user(topology: &Topology) -> (Option<i64>, &'static str) {
 }
 
 /// Checks that the kubelet starts the pods while `runAsNonRoot` is true.
-pub(super) fn non_root_user(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn non_root_user(topology: &Topology, findings: &mut Vec<Finding>) {
     let (pod, container) = (&topology.voters.pod.security.pod, &topology.voters.pod.security.container);
     let (user, path) = user(topology);
     if !container.run_as_non_root.unwrap_or(pod.run_as_non_root) {
@@ -47,7 +47,7 @@ fn extra_contexts(topology: &Topology) -> impl Iterator<Item = (String, &Value)>
 }
 
 /// The kubelet starts no container as root while `runAsNonRoot` is true. Containers inherit both fields from the pod.
-pub(super) fn root_containers(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn root_containers(topology: &Topology, findings: &mut Vec<Finding>) {
     let pod = &topology.voters.pod.security.pod;
     for (path, context) in extra_contexts(topology) {
         let user = context["runAsUser"].as_i64().or(pod.run_as_user.map(Id::get));
@@ -60,7 +60,7 @@ pub(super) fn root_containers(topology: &Topology, findings: &mut Vec<Diagnostic
 }
 
 /// A pod's own user namespace has 65,536 IDs, unless the kubelet is configured otherwise.
-pub(super) fn user_namespace(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn user_namespace(topology: &Topology, findings: &mut Vec<Finding>) {
     const MAX_ID: i64 = 65_535;
     if topology.voters.pod.surroundings.host_users != Some(false) {
         return;
@@ -88,7 +88,7 @@ pub(super) fn user_namespace(topology: &Topology, findings: &mut Vec<Diagnostic>
 }
 
 /// Warns if rqlited's user can't write to the volumes.
-pub(super) fn volume_owner(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn volume_owner(topology: &Topology, findings: &mut Vec<Finding>) {
     let (storage, pod) = (&topology.voters.storage, &topology.voters.pod.security.pod);
     // Every user can write to an emptyDir volume.
     let Some(user) = user(topology).0.filter(|user| *user != 0 && !storage.ephemeral) else { return };
@@ -105,7 +105,7 @@ pub(super) fn volume_owner(topology: &Topology, findings: &mut Vec<Diagnostic>) 
     findings.warning(Code::VolumeOwner, path, message).hint(hint);
 }
 
-pub(super) fn privilege_escalation(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn privilege_escalation(topology: &Topology, findings: &mut Vec<Finding>) {
     const SYS_ADMIN: &str = "CAP_SYS_ADMIN";
     let container = &topology.voters.pod.security.container;
     let index = container.capabilities.add.iter().position(|name| name == SYS_ADMIN);
@@ -116,7 +116,7 @@ pub(super) fn privilege_escalation(topology: &Topology, findings: &mut Vec<Diagn
     }
 }
 
-pub(super) fn sysctls(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn sysctls(topology: &Topology, findings: &mut Vec<Finding>) {
     let sysctls = &topology.voters.pod.security.pod.sysctls;
     for (index, sysctl) in sysctls.iter().enumerate() {
         if sysctls[..index].iter().any(|earlier| earlier.name == sysctl.name) {
@@ -127,7 +127,7 @@ pub(super) fn sysctls(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Checks the profiles of seccomp and `AppArmor`.
-pub(super) fn profiles(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn profiles(topology: &Topology, findings: &mut Vec<Finding>) {
     let (pod, container) = (&topology.voters.pod.security.pod, &topology.voters.pod.security.container);
     let seccomp = [("podSecurityContext", &pod.seccomp_profile), ("securityContext", &container.seccomp_profile)];
     for (setting, profile) in seccomp {
@@ -147,16 +147,16 @@ pub(super) fn profiles(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-fn localhost(is_localhost: bool, has_profile: bool, path: String, findings: &mut Vec<Diagnostic>) {
+fn localhost(is_localhost: bool, has_profile: bool, path: String, findings: &mut Vec<Finding>) {
     findings.push(match (is_localhost, has_profile) {
-        (true, false) => Diagnostic::error(Code::MissingKey, path, "the type Localhost needs a profile"),
-        (false, true) => Diagnostic::error(Code::UnusedValue, path, "this has no effect without the type Localhost")
+        (true, false) => Finding::error(Code::MissingKey, path, "the type Localhost needs a profile"),
+        (false, true) => Finding::error(Code::UnusedValue, path, "this has no effect without the type Localhost")
             .with_hint("set type to Localhost"),
         (true, true) | (false, false) => return,
     });
 }
 
-pub(super) fn service_account(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn service_account(topology: &Topology, findings: &mut Vec<Finding>) {
     if topology.voters.pod.create_service_account && topology.names.service_account == "default" {
         let message = "each namespace already has a ServiceAccount default, and other pods would lose their token";
         let hint = "set serviceAccount.create to false, or use another name";
@@ -171,7 +171,7 @@ pub(super) fn service_account(topology: &Topology, findings: &mut Vec<Diagnostic
 }
 
 /// `OpenShift` gives each namespace a range of IDs, and its default constraint `restricted-v2` refuses others.
-pub(super) fn openshift(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn openshift(topology: &Topology, findings: &mut Vec<Finding>) {
     /// The ranges of namespaces begin here. Whoever sets such an ID has looked it up.
     const FIRST_ID: i64 = 1_000_000_000;
     let (user, path) = user(topology);

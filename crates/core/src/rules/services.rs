@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use std::ops::RangeInclusive;
 
 use super::{ip_range, kubernetes};
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::settings::{
     Ip, IpFamily, IpFamilyPolicy, Port, ServiceType, SessionAffinity, TrafficDistribution, TrafficPolicy,
 };
@@ -30,7 +30,7 @@ fn client_services(topology: &Topology) -> impl Iterator<Item = (&Service, &'sta
 /// The node ports of a Kubernetes cluster, unless its API server has another `--service-node-port-range`.
 const NODE_PORTS: RangeInclusive<i64> = 30000..=32767;
 
-pub(super) fn node_ports(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn node_ports(topology: &Topology, findings: &mut Vec<Finding>) {
     for (service, group) in services(topology) {
         let Some(first) = service.node_port else { continue };
         let (setting, count) = match group {
@@ -55,14 +55,14 @@ pub(super) fn node_ports(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-fn outside_node_ports(first: i64, last: i64, path: String) -> Option<Diagnostic> {
+fn outside_node_ports(first: i64, last: i64, path: String) -> Option<Finding> {
     let port = [first, last].into_iter().find(|port| !NODE_PORTS.contains(port))?;
     let (min, max) = (NODE_PORTS.start(), NODE_PORTS.end());
     let message = format!("{port} is not in Kubernetes' default range of node ports, {min} to {max}");
-    Some(Diagnostic::warning(Code::OutOfRange, path, message))
+    Some(Finding::warning(Code::OutOfRange, path, message))
 }
 
-pub(super) fn same_address(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn same_address(topology: &Topology, findings: &mut Vec<Finding>) {
     let mut names: BTreeMap<&str, &str> = BTreeMap::new();
     for (service, group) in client_services(topology) {
         let Some(address) = service.spec.cluster_ip.as_ref().map(Ip::as_str) else { continue };
@@ -73,7 +73,7 @@ pub(super) fn same_address(topology: &Topology, findings: &mut Vec<Diagnostic>) 
     }
 }
 
-pub(super) fn same_node_port(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn same_node_port(topology: &Topology, findings: &mut Vec<Finding>) {
     let per_pod = topology.services.per_pod.iter().map(|per_pod| &per_pod.service);
     let mut names: BTreeMap<i64, &str> =
         per_pod.filter_map(|service| Some((service.node_port?, service.name.as_str()))).collect();
@@ -89,7 +89,7 @@ pub(super) fn same_node_port(topology: &Topology, findings: &mut Vec<Diagnostic>
     }
 }
 
-pub(super) fn traffic_policy(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn traffic_policy(topology: &Topology, findings: &mut Vec<Finding>) {
     for (Service { spec, .. }, group) in services(topology) {
         let is_internal = spec.kind == ServiceType::ClusterIP && spec.external_ips.is_empty();
         if spec.external_traffic_policy.is_some() && is_internal {
@@ -100,7 +100,7 @@ pub(super) fn traffic_policy(topology: &Topology, findings: &mut Vec<Diagnostic>
     }
 }
 
-pub(super) fn load_balancer(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn load_balancer(topology: &Topology, findings: &mut Vec<Finding>) {
     for (Service { spec, .. }, group) in services(topology) {
         for (setting, is_set) in [
             ("loadBalancerClass", spec.load_balancer_class.is_some()),
@@ -116,7 +116,7 @@ pub(super) fn load_balancer(topology: &Topology, findings: &mut Vec<Diagnostic>)
     }
 }
 
-pub(super) fn health_check(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn health_check(topology: &Topology, findings: &mut Vec<Finding>) {
     for (Service { spec, .. }, group) in services(topology) {
         let is_local = spec.external_traffic_policy == Some(TrafficPolicy::Local);
         if spec.health_check_node_port.is_some() && !(spec.kind == ServiceType::LoadBalancer && is_local) {
@@ -127,7 +127,7 @@ pub(super) fn health_check(topology: &Topology, findings: &mut Vec<Diagnostic>) 
     }
 }
 
-pub(super) fn session_affinity(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn session_affinity(topology: &Topology, findings: &mut Vec<Finding>) {
     for (Service { spec, .. }, group) in services(topology) {
         if spec.session_affinity_config.is_some() && spec.session_affinity == SessionAffinity::None {
             let path = format!("{group}/sessionAffinityTimeoutSeconds");
@@ -137,7 +137,7 @@ pub(super) fn session_affinity(topology: &Topology, findings: &mut Vec<Diagnosti
     }
 }
 
-pub(super) fn ip_families(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn ip_families(topology: &Topology, findings: &mut Vec<Finding>) {
     let headless = (&topology.voters.headless.families, "/services/headless");
     let others = services(topology).map(|(service, group)| (&service.spec.families, group));
     for (Families { ip_family_policy, ip_families }, group) in std::iter::once(headless).chain(others) {
@@ -151,7 +151,7 @@ pub(super) fn ip_families(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-pub(super) fn cluster_ip(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn cluster_ip(topology: &Topology, findings: &mut Vec<Finding>) {
     for (Service { spec, .. }, group) in services(topology) {
         let address = spec.cluster_ip.as_ref().and_then(|address| address.as_str().parse::<IpAddr>().ok());
         let family = address.map(|address| if address.is_ipv4() { IpFamily::IPv4 } else { IpFamily::IPv6 });
@@ -164,7 +164,7 @@ pub(super) fn cluster_ip(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-pub(super) fn source_ranges(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn source_ranges(topology: &Topology, findings: &mut Vec<Finding>) {
     for (Service { spec, .. }, group) in services(topology) {
         for (index, range) in spec.load_balancer_source_ranges.iter().enumerate() {
             ip_range::first_address(range, format!("{group}/loadBalancerSourceRanges/{index}"), findings);
@@ -173,7 +173,7 @@ pub(super) fn source_ranges(topology: &Topology, findings: &mut Vec<Diagnostic>)
 }
 
 /// Finds external IPs that the API server rejects, because they can't lead to a node.
-pub(super) fn external_ips(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn external_ips(topology: &Topology, findings: &mut Vec<Finding>) {
     for (Service { spec, .. }, group) in services(topology) {
         for (index, text) in spec.external_ips.iter().enumerate() {
             let address = text.as_str().parse::<IpAddr>().ok().map(|address| address.to_canonical());
@@ -201,7 +201,7 @@ fn special_address(address: IpAddr) -> Option<&'static str> {
     }
 }
 
-pub(super) fn traffic_distribution(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn traffic_distribution(topology: &Topology, findings: &mut Vec<Finding>) {
     for (Service { spec, .. }, group) in services(topology) {
         let Some(distribution) = spec.traffic_distribution else { continue };
         let minor = match distribution {
@@ -215,7 +215,7 @@ pub(super) fn traffic_distribution(topology: &Topology, findings: &mut Vec<Diagn
     }
 }
 
-pub(super) fn placeholders(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn placeholders(topology: &Topology, findings: &mut Vec<Finding>) {
     for (path, text) in &topology.services.templates {
         for word in placeholder::unknown(text) {
             let message = format!("{word} is not a placeholder and is kept as text");

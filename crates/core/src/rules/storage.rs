@@ -1,17 +1,17 @@
 //! Rules about volumes and their PersistentVolumeClaims (PVCs).
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Finding, Report};
 use crate::settings::{AccessMode, LabelCondition, LabelOperator, LabelSelector, RetentionPolicy};
 use crate::topology::{Topology, contains_parent};
 
-pub(super) fn ephemeral(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn ephemeral(topology: &Topology, findings: &mut Vec<Finding>) {
     if topology.voters.storage.ephemeral {
         let message = "a pod that is deleted or moved loses its data; if most voters do at once, all data is lost";
         findings.warning(Code::EphemeralStorage, "/storage/ephemeral", message);
     }
 }
 
-pub(super) fn size(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn size(topology: &Topology, findings: &mut Vec<Finding>) {
     for set in topology.sets() {
         if !set.storage.ephemeral && set.storage.size.millis() == 0 {
             let path = set.setting("/storage/size");
@@ -20,10 +20,10 @@ pub(super) fn size(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-pub(super) fn access_modes(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn access_modes(topology: &Topology, findings: &mut Vec<Finding>) {
     for (path, modes) in [
         ("/storage/accessModes", &topology.voters.storage.access_modes),
-        ("/backup/scheduled/volume/accessModes", &topology.settings.backup_values.scheduled.volume.access_modes),
+        ("/backup/scheduled/volume/accessModes", &topology.settings.backup.scheduled.volume.access_modes),
     ] {
         if modes.len() > 1 && modes.contains(&AccessMode::ReadWriteOncePod) {
             let message = "ReadWriteOncePod can't be combined with other access modes";
@@ -33,7 +33,7 @@ pub(super) fn access_modes(topology: &Topology, findings: &mut Vec<Diagnostic>) 
 }
 
 /// `ReadWriteMany` means a network file system, in nearly every StorageClass.
-pub(super) fn network_file_system(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn network_file_system(topology: &Topology, findings: &mut Vec<Finding>) {
     for set in topology.sets().filter(|set| !set.storage.ephemeral) {
         if set.storage.access_modes.contains(&AccessMode::ReadWriteMany) {
             let message =
@@ -44,7 +44,7 @@ pub(super) fn network_file_system(topology: &Topology, findings: &mut Vec<Diagno
     }
 }
 
-pub(super) fn local_volumes(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn local_volumes(topology: &Topology, findings: &mut Vec<Finding>) {
     let storage = &topology.voters.storage;
     let Some(first) = storage.local_volumes.first() else { return };
     if contains_parent(&first.path) {
@@ -71,7 +71,7 @@ fn requires_other_labels(selector: &LabelSelector) -> bool {
 }
 
 /// A PVC binds to any volume that fits, also to one for a voter. That voter's pod then stays Pending.
-pub(super) fn readers_on_local_volumes(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn readers_on_local_volumes(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(readers) = &topology.readers else { return };
     let storage = &topology.voters.storage;
     let has_same_class = storage.storage_class_name == readers.storage.storage_class_name;
@@ -83,7 +83,7 @@ pub(super) fn readers_on_local_volumes(topology: &Topology, findings: &mut Vec<D
 }
 
 /// A snapshot contains the data of one member and the addresses of all members.
-pub(super) fn data_source(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn data_source(topology: &Topology, findings: &mut Vec<Finding>) {
     const PATH: &str = "/storage/dataSourceRef";
     let storage = &topology.voters.storage;
     let Some(source) = &storage.claim.data_source_ref else { return };
@@ -103,14 +103,14 @@ pub(super) fn data_source(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     findings.warning(Code::CopiedVolumes, PATH, message).hint(hint);
 }
 
-pub(super) fn selector(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn selector(topology: &Topology, findings: &mut Vec<Finding>) {
     if let Some(selector) = &topology.voters.storage.claim.selector {
         super::policy::conditions(selector, "/storage/selector/matchExpressions", findings);
     }
 }
 
 /// A pause deletes all pods.
-pub(super) fn pause(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn pause(topology: &Topology, findings: &mut Vec<Finding>) {
     let storage = &topology.voters.storage;
     if topology.paused && storage.ephemeral {
         let message = "the data is in the pods, so a pause deletes it";

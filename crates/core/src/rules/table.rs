@@ -3,20 +3,13 @@
 use crate::diagnostic::{Code, Finding, Rule};
 use crate::topology::Topology;
 
-type Check = fn(&Topology) -> Vec<Finding>;
-
-/// Runs a rule's function. It reports diagnostics, or findings if it has corrections.
-fn run<F: Into<Finding>>(check: fn(&Topology, &mut Vec<F>), topology: &Topology) -> Vec<Finding> {
-    let mut found = Vec::new();
-    check(topology, &mut found);
-    found.into_iter().map(Into::into).collect()
-}
+type Check = fn(&Topology, &mut Vec<Finding>);
 
 macro_rules! rules {
     ($($module:ident::$function:ident $id:literal [$($code:ident),+] $($advice:ident)? $summary:literal)*) => {
         /// The rules about values, in the order in which their findings are shown.
         pub(super) static RULES: &[(Rule, Check)] = &[$(
-            (Rule { id: $id, codes: &[$(Code::$code),+], summary: $summary, is_advice: !stringify!($($advice)?).is_empty() }, |topology| run(super::$module::$function, topology)),
+            (Rule { id: $id, codes: &[$(Code::$code),+], summary: $summary, is_advice: !stringify!($($advice)?).is_empty() }, super::$module::$function),
         )*];
     };
 }

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::mistakes::{self, Mistake, Problem};
 use super::validator::VALUES;
 use super::{Reference, document};
-use crate::diagnostic::{Code, Correction, Diagnostic, Finding, closest, dotted};
+use crate::diagnostic::{Code, Correction, Finding, closest, dotted};
 use crate::settings::{Quantity, Registry, Repository, UploaderImage};
 use crate::topology::{CDC_PERMISSION, MEMBER_USER};
 
@@ -20,7 +20,7 @@ pub(super) fn all(values: &Value) -> Vec<Finding> {
 }
 
 fn error(code: Code, path: &str, message: String) -> Finding {
-    Diagnostic::error(code, path, message).into()
+    Finding::error(code, path, message).into()
 }
 
 /// Mirrors often have a path, which belongs to the repository.
@@ -367,9 +367,6 @@ mod tests {
         ] {
             let finding = all(&values).remove(0);
             assert_eq!(finding.correction, expected, "{values}");
-            #[expect(deprecated, reason = "released programs get the same from the hint")]
-            let parsed = finding.diagnostic.correction();
-            assert_eq!(parsed, expected, "{values}");
         }
     }
 }

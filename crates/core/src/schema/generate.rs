@@ -9,8 +9,7 @@ use serde_json::Value;
 
 use super::Setting;
 use crate::diagnostic::pointer;
-use crate::settings::latest::Values;
-use crate::settings::{Form, QualifiedNameForm};
+use crate::settings::{Form, QualifiedNameForm, Values};
 
 /// The schema's identifier. It isn't a URL, so nothing tries to download it.
 const ID: &str = "urn:rqchart:values";

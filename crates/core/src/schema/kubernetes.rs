@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::mistakes::{self, Mistake, Problem};
 use super::validator::KUBERNETES;
 use super::{findings, objects};
-use crate::diagnostic::{Code, Correction, Diagnostic, Finding, Severity, closest};
+use crate::diagnostic::{Code, Correction, Finding, Severity, closest};
 use crate::kinds;
 
 /// The settings to check, as JSON pointers, with the names of their schemas in `kubernetes.json`.
@@ -65,7 +65,7 @@ pub fn check_parts(values: &Value) -> Vec<Finding> {
 /// let findings = schema::lint_object("Deployment", &deployment);
 /// assert_eq!(findings[0].path, "/spec/template/spec/containers/0/arg");
 /// ```
-pub fn lint_object(kind: &str, object: &Value) -> Vec<Diagnostic> {
+pub fn lint_object(kind: &str, object: &Value) -> Vec<Finding> {
     let mut found = lint_parts_of(kind, object);
     let known: BTreeSet<_> = found.iter().map(|it| it.path.clone()).collect();
     found.extend(objects::check(kind, object).into_iter().filter(|it| !known.contains(&it.path)));
@@ -74,7 +74,7 @@ pub fn lint_object(kind: &str, object: &Value) -> Vec<Diagnostic> {
 
 /// Warns only about the parts that [`check_parts`] knows, such as containers.
 #[doc(hidden)] // for the renderer
-pub fn lint_parts_of(kind: &str, object: &Value) -> Vec<Diagnostic> {
+pub fn lint_parts_of(kind: &str, object: &Value) -> Vec<Finding> {
     let pod = kinds::find(kind).and_then(|kind| kind.pod_template);
     let pod_parts =
         pod.into_iter().flat_map(|pod| POD_PARTS.iter().map(move |(path, form)| (format!("{pod}{path}"), *form)));
@@ -102,7 +102,7 @@ fn lint_part(whole: &Value, path: &str, form: &str) -> Vec<Finding> {
 }
 
 fn finding(mistake: &Mistake<'_>) -> Finding {
-    let warning = |message| Finding::from(Diagnostic::warning(Code::KubernetesField, &mistake.path, message));
+    let warning = |message| Finding::warning(Code::KubernetesField, &mistake.path, message);
     match &mistake.problem {
         Problem::UnknownKey(key) => {
             let finding = warning(format!("Kubernetes has no field {key:?} here"));
@@ -115,7 +115,7 @@ fn finding(mistake: &Mistake<'_>) -> Finding {
         Problem::MissingKey(key) => warning(format!("Kubernetes needs the field {key:?} here")),
         _ => {
             let mut finding = findings::finding(mistake);
-            (finding.diagnostic.code, finding.diagnostic.severity) = (Code::KubernetesField, Severity::Warning);
+            (finding.code, finding.severity) = (Code::KubernetesField, Severity::Warning);
             finding
         }
     }

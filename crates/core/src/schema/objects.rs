@@ -8,11 +8,11 @@ mod types;
 
 use serde_json::{Map, Value};
 
-use crate::diagnostic::{Code, Diagnostic, MAX_FINDINGS, closest, pointer};
+use crate::diagnostic::{Code, Finding, MAX_FINDINGS, closest, pointer};
 use types::{Field, Type};
 
 /// Returns the warnings about an object. There are none for other kinds.
-pub(super) fn check(kind: &str, object: &Value) -> Vec<Diagnostic> {
+pub(super) fn check(kind: &str, object: &Value) -> Vec<Finding> {
     let (mut found, version) = (Found::default(), object["apiVersion"].as_str().unwrap_or_default());
     let Some((known, expected)) = Type::find(kind).and_then(|it| Some((it, it.api_version?))) else { return found.0 };
     if version == expected {
@@ -32,14 +32,14 @@ fn is_built_in(version: &str) -> bool {
 }
 
 #[derive(Default)]
-struct Found(Vec<Diagnostic>);
+struct Found(Vec<Finding>);
 
 impl Found {
     /// An empty hint is none.
     fn add(&mut self, path: &str, message: impl Into<String>, hint: impl Into<String>) {
         if self.0.len() < MAX_FINDINGS {
             let hint = Some(hint.into()).filter(|hint| !hint.is_empty());
-            self.0.push(Diagnostic { hint, ..Diagnostic::warning(Code::KubernetesField, path, message) });
+            self.0.push(Finding { hint, ..Finding::warning(Code::KubernetesField, path, message) });
         }
     }
 

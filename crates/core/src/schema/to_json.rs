@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::Reference;
-use crate::settings::latest::Values;
+use crate::settings::Values;
 
 impl Values {
     /// Returns the values as JSON, with all defaults.
@@ -12,7 +12,7 @@ impl Values {
     /// value, as manifests need it. Read again, such a setting would have its default.
     ///
     /// ```
-    /// use rqchart_core::{schema, settings::latest::Values};
+    /// use rqchart_core::{schema, settings::Values};
     ///
     /// let mut values = Values::default();
     /// values.resources.limits.memory = None;

@@ -4,8 +4,8 @@ use serde_json::Value;
 
 use super::validator::VALUES;
 use super::{mistakes, read_if_valid};
-use crate::diagnostic::{Diagnostic, is_within, pointer_keys};
-use crate::settings::latest::Values;
+use crate::diagnostic::{Finding, is_within, pointer_keys};
+use crate::settings::Values;
 
 /// Values without their mistakes.
 #[derive(Debug, Clone)]
@@ -38,7 +38,7 @@ impl PartlyValid {
 
     /// Whether a finding about these values also holds for the user's. It may not, if it is about a group that has lost
     /// something.
-    pub fn supports(&self, finding: &Diagnostic) -> bool {
+    pub fn supports(&self, finding: &Finding) -> bool {
         !self.removed.iter().any(|removed| {
             let group = removed.rsplit_once('/').map(|(group, _)| group).filter(|group| !group.is_empty());
             let group = group.unwrap_or(removed);
@@ -86,7 +86,7 @@ mod tests {
     #[test]
     fn findings_about_a_group_with_a_mistake_are_not_supported() {
         let part = PartlyValid::new(&json!({ "replica": 3, "tls": { "client": { "secretNam": "a" } } })).unwrap();
-        let supports = |path: &str| part.supports(&Diagnostic::error(Code::MissingKey, path, ""));
+        let supports = |path: &str| part.supports(&Finding::error(Code::MissingKey, path, ""));
         assert!(supports("/replicas") && supports("/tls/node"));
         assert!(
             !supports("/tls/client") && !supports("/tls/client/issuer") && !supports("/tls") && !supports("/replica")

@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    AbsolutePath, AccessMode, Bucket, CronSchedule, DnsName, Duration, Encryption, Endpoint, FileName, Int,
+    AbsolutePath, AccessMode, Bucket, ClassName, CronSchedule, DnsName, Duration, Encryption, Endpoint, FileName, Int,
     JobResources, ObjectKey, Quantity, Region, Remote, SecretKey, TimeZone, UploaderImage,
 };
 
@@ -281,9 +281,7 @@ pub struct BackupVolume {
     pub size: Quantity,
     /// The StorageClass. null means the cluster's default. Kubernetes refuses to change it.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "none" }))]
-    #[serde(deserialize_with = "super::wider::class_name")]
-    #[schemars(with = "Option<super::wider::ClassName>")]
-    pub storage_class_name: Option<DnsName>,
+    pub storage_class_name: Option<ClassName>,
     /// How nodes may mount the volume. Kubernetes refuses to change this.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "backup", "effect": "none" }))]
     #[schemars(length(min = 1))]

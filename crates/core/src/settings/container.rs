@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{AbsolutePath, DnsLabel, DnsName, EnvName, Object};
+use super::{DnsLabel, DnsName, EnvName, MountPath, Object};
 
 /// An environment variable.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -96,9 +96,7 @@ pub struct VolumeMount {
     /// The volume's name.
     pub name: DnsLabel,
     /// The path in the container.
-    #[serde(deserialize_with = "super::wider::mount_path")]
-    #[schemars(with = "super::wider::MountPath")]
-    pub mount_path: AbsolutePath,
+    pub mount_path: MountPath,
     /// The part of the volume to mount.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sub_path: Option<String>,

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{DnsName, Ip, ResolverOption, ResolverValue};
+use super::{DnsName, Ip, ResolverOption, ResolverValue, SearchDomain};
 
 /// Host names for an IP address, as in /etc/hosts.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -36,9 +36,7 @@ pub struct DnsConfig {
     /// Domains to try for short names.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "network", "effect": "roll" }))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[serde(deserialize_with = "super::wider::search_domains")]
-    #[schemars(with = "Vec<super::wider::SearchDomain>")]
-    pub searches: Vec<DnsName>,
+    pub searches: Vec<SearchDomain>,
     /// Resolver options, such as `ndots`.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "network", "effect": "roll" }))]
     #[serde(skip_serializing_if = "Vec::is_empty")]

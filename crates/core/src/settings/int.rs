@@ -23,7 +23,7 @@ pub(super) fn to_integer(number: f64) -> Option<i64> {
 /// # Example
 ///
 /// ```
-/// use rqchart_core::settings::{Port, latest::Values};
+/// use rqchart_core::settings::{Port, Values};
 ///
 /// let mut values = Values::default();
 /// values.replicas = 5.try_into()?;

@@ -4,8 +4,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Annotations, AntiAffinity, ClientService, DnsName, EvictionPolicy, Int, Labels, Object, Quantity, Resources,
-    Retention, Share, Toleration, TopologySpread, UpdateStrategy,
+    Annotations, AntiAffinity, ClassName, ClientService, DnsName, EvictionPolicy, Int, Labels, Object, Quantity,
+    Resources, Retention, Share, Toleration, TopologySpread, UpdateStrategy,
 };
 
 /// A second StatefulSet, whose pods hold all data and serve reads, but never vote.
@@ -97,9 +97,7 @@ pub struct ReaderStorage {
     pub size: Option<Quantity>,
     /// The StorageClass. null means the same as in `storage`.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "readers", "effect": "immutable" }))]
-    #[serde(deserialize_with = "super::wider::class_name")]
-    #[schemars(with = "Option<super::wider::ClassName>")]
-    pub storage_class_name: Option<DnsName>,
+    pub storage_class_name: Option<ClassName>,
     /// What happens to the volumes of deleted readers. null means the same as in `storage`. A reader that comes back to its old volume needs fewer rows from the leader.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "readers", "effect": "data" }))]
     pub retention: Option<Retention>,

@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::pod::object;
-use super::{AbsolutePath, Annotations, DnsLabel, DnsName, Kind, LabelSelector, Labels, Object, Quantity};
+use super::{AbsolutePath, Annotations, ClassName, DnsLabel, DnsName, Kind, LabelSelector, Labels, Object, Quantity};
 
 /// The volumes of the database, one for each pod.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -15,9 +15,7 @@ pub struct Storage {
     pub size: Quantity,
     /// The StorageClass. null means the cluster's default. An empty text binds to PersistentVolumes without a class.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "storage", "effect": "immutable" }))]
-    #[serde(deserialize_with = "super::wider::class_name")]
-    #[schemars(with = "Option<super::wider::ClassName>")]
-    pub storage_class_name: Option<DnsName>,
+    pub storage_class_name: Option<ClassName>,
     /// How nodes may mount a volume.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "storage", "effect": "immutable" }))]
     #[schemars(length(min = 1))]

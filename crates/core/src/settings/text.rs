@@ -13,7 +13,7 @@ use serde::de::{Deserialize, Deserializer, Error, Unexpected, Visitor};
 use serde::{Serialize, Serializer};
 
 use super::int::to_integer;
-use crate::diagnostic::{Code, Diagnostic, Findings};
+use crate::diagnostic::{Code, Finding, Findings};
 
 /// The largest integer that is converted to text. Every JSON parser reads integers up to here exactly.
 const MAX_INTEGER: u64 = (1 << 53) - 1;
@@ -68,11 +68,6 @@ impl<F: Form> Text<F> {
         Self::fits(&text).then_some(Self(Cow::Owned(text), PhantomData))
     }
 
-    /// Gives a text another form, without a check. See `wider`.
-    pub(super) fn cast<G: Form>(self) -> Text<G> {
-        Text(self.0, PhantomData)
-    }
-
     /// Returns the text.
     pub fn as_str(&self) -> &str {
         &self.0
@@ -124,7 +119,7 @@ impl<F: Form> FromStr for Text<F> {
     fn from_str(text: &str) -> Result<Self, Findings> {
         Self::new(text).ok_or_else(|| {
             let quoted = if F::SECRET { "this".to_owned() } else { format!("{text:?}") };
-            let finding = Diagnostic::error(Code::InvalidValue, "", format!("{quoted} is not {}", F::WHAT));
+            let finding = Finding::error(Code::InvalidValue, "", format!("{quoted} is not {}", F::WHAT));
             finding.with_hint(format!("write one such as {}", F::EXAMPLE)).into()
         })
     }

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use super::scenario::{Action, Ends, Scenario, Step};
+use super::scenario::{Action, Ends, Scenario, ScenarioStep};
 use super::settings::{Place, Settings};
 use super::simulator::Simulator;
 use crate::quorum::{majority, tolerated_losses};
@@ -30,7 +30,10 @@ pub fn permanent_faults(simulator: &Simulator) -> Vec<Scenario> {
     let node = simulator.settings.nodes.iter().find(|node| node.pods.contains(&0));
     let Some(node) = node.filter(|_| layout.voters > 2) else { return Vec::new() };
     // After 90 s Kubernetes has noticed the node.
-    let steps = vec![Step::new(0, Action::PowerCut, [&node.name]), Step::new(90, Action::Restart, [layout.pod(1)])];
+    let steps = vec![
+        ScenarioStep::new(0, Action::PowerCut, [&node.name]),
+        ScenarioStep::new(90, Action::Restart, [layout.pod(1)]),
+    ];
     vec![Scenario::new("node-gone", "The node of pod 0 never returns. Then pod 1 is deleted.", steps)]
 }
 
@@ -77,9 +80,9 @@ impl<'a> Layout<'a> {
     fn single_faults(&self) -> Vec<Scenario> {
         let scenario =
             |name: &str, about: &str, step| Scenario::new(name, about, vec![step]).with_outage_at_most(ELECTION);
-        let leader = |what| Step::new(0, what, ["leader"]);
-        let follower = |what| Step::new(0, what, ["follower"]);
-        let without_power = |place: &str| Step::new(0, Action::PowerCut, [place]).lasting(self.past_grace);
+        let leader = |what| ScenarioStep::new(0, what, ["leader"]);
+        let follower = |what| ScenarioStep::new(0, what, ["follower"]);
+        let without_power = |place: &str| ScenarioStep::new(0, Action::PowerCut, [place]).lasting(self.past_grace);
         let initial = "The cluster is installed. Pod 0 creates it and is the first leader.";
         let mut list = vec![
             Scenario { from_nothing: true, ..Scenario::new("initial", initial, vec![]) },
@@ -123,7 +126,7 @@ impl<'a> Layout<'a> {
             list.push(scenario("frozen", about, follower(Action::Freeze).lasting(self.past_grace)));
         }
         if self.voters > 2 {
-            let step = Step::new(0, Action::PowerCut, ["leader", "follower"]).lasting(60);
+            let step = ScenarioStep::new(0, Action::PowerCut, ["leader", "follower"]).lasting(60);
             list.push(Scenario::new("two-down", "Two voters have no power for a minute.", vec![step]));
         }
         list
@@ -133,7 +136,7 @@ impl<'a> Layout<'a> {
         let mut list: Vec<_> = [self.replicas + 2, self.replicas + 4]
             .map(|size| {
                 let about = format!("The cluster is scaled to {size} pods. Those beyond maxVoters don't vote.");
-                Scenario::new(format!("scale-out-{size}"), about, vec![Step::scale(0, size)])
+                Scenario::new(format!("scale-out-{size}"), about, vec![ScenarioStep::scale(0, size)])
             })
             .into();
         if self.replicas > 3 {
@@ -141,18 +144,19 @@ impl<'a> Layout<'a> {
             let about = format!(
                 "The cluster is scaled to {size} pods and back. The leader removes the missing members, and they join again."
             );
-            let steps = vec![Step::scale(0, size), Step::scale(self.past_grace + 60, self.replicas)];
+            let steps = vec![ScenarioStep::scale(0, size), ScenarioStep::scale(self.past_grace + 60, self.replicas)];
             list.push(Scenario::new("scale-in", about, steps));
         }
         list
     }
 
     fn restarts_of_all(&self) -> Vec<Scenario> {
-        let scale = vec![Step::scale(0, 0), Step::scale(60, self.replicas)];
-        let power_cut = vec![Step::to_all(0, Action::PowerCut).lasting(5)];
-        let upgrade = vec![Step::to_all(0, Action::Upgrade)];
-        let drain = vec![Step::new(0, Action::Drain, [self.set]).lasting(600)];
-        let slow_dns = vec![Step::to_all(0, Action::SlowDns).lasting(30), Step::to_all(1, Action::Upgrade)];
+        let scale = vec![ScenarioStep::scale(0, 0), ScenarioStep::scale(60, self.replicas)];
+        let power_cut = vec![ScenarioStep::to_all(0, Action::PowerCut).lasting(5)];
+        let upgrade = vec![ScenarioStep::to_all(0, Action::Upgrade)];
+        let drain = vec![ScenarioStep::new(0, Action::Drain, [self.set]).lasting(600)];
+        let slow_dns =
+            vec![ScenarioStep::to_all(0, Action::SlowDns).lasting(30), ScenarioStep::to_all(1, Action::Upgrade)];
         vec![
             Scenario::new("whole-restart", "The cluster is scaled to 0 pods and back.", scale),
             Scenario::new("power-cut", "All pods lose power, and get it back at the same time.", power_cut),
@@ -167,8 +171,8 @@ impl<'a> Layout<'a> {
     }
 
     fn lost_disks(&self) -> Vec<Scenario> {
-        let lose_first = |seconds| Step::new(seconds, Action::LoseDisk, [self.pod(0)]);
-        let cold = vec![Step::scale(0, 0), lose_first(60), Step::scale(60, self.replicas)];
+        let lose_first = |seconds| ScenarioStep::new(seconds, Action::LoseDisk, [self.pod(0)]);
+        let cold = vec![ScenarioStep::scale(0, 0), lose_first(60), ScenarioStep::scale(60, self.replicas)];
         let mut list = vec![
             Scenario::new("disk-lost", "Pod 0 loses its disk while the others run.", vec![lose_first(0)])
                 .with_outage_at_most(ELECTION),
@@ -177,9 +181,9 @@ impl<'a> Layout<'a> {
         if self.voters > 2 {
             for (name, empty) in [("lagging-and-empty", "other"), ("lagging-and-empty-leader", "leader")] {
                 let steps = vec![
-                    Step::new(0, Action::Freeze, ["follower"]).lasting(4),
-                    Step::to_all(4, Action::PowerCut).lasting(5),
-                    Step::new(5, Action::LoseDisk, [empty]),
+                    ScenarioStep::new(0, Action::Freeze, ["follower"]).lasting(4),
+                    ScenarioStep::to_all(4, Action::PowerCut).lasting(5),
+                    ScenarioStep::new(5, Action::LoseDisk, [empty]),
                 ];
                 let about = "A follower lags behind, the power fails, and a pod with the latest rows loses its disk.";
                 list.push(Scenario::new(name, about, steps));
@@ -189,11 +193,11 @@ impl<'a> Layout<'a> {
             let disks = majority(self.voters).min(self.voters - 1);
             // Clients don't write meanwhile, because rows that only the lost disks have can't survive.
             let steps = vec![
-                Step::to_all(0, Action::Quiet).lasting(30),
-                Step::to_all(5, Action::PowerCut).lasting(10),
-                Step::new(6, Action::LoseDisk, (0..disks).map(|ordinal| self.pod(ordinal))),
+                ScenarioStep::to_all(0, Action::Quiet).lasting(30),
+                ScenarioStep::to_all(5, Action::PowerCut).lasting(10),
+                ScenarioStep::new(6, Action::LoseDisk, (0..disks).map(|ordinal| self.pod(ordinal))),
             ];
-            let recover = Step::new(120, Action::Recover, [self.pod(self.voters - 1)]);
+            let recover = ScenarioStep::new(120, Action::Recover, [self.pod(self.voters - 1)]);
             let recovery = steps.iter().cloned().chain([recover]).collect();
             let about = "Too many voters lose their disks for a quorum. An operator has to decide.";
             list.push(Scenario::new("majority-lost", about, steps).ending(Ends::Waiting));

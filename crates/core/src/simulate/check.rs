@@ -3,10 +3,10 @@
 use serde_json::{Map, Value};
 
 use super::pods::Pods;
-use super::scenario::{Action, Ends, PARTS, Scenario, Step};
+use super::scenario::{Action, Ends, PARTS, Scenario, ScenarioStep};
 use super::settings::Settings;
 use super::simulator::Simulator;
-use crate::diagnostic::{Code, Diagnostic, Report, closest, pointer};
+use crate::diagnostic::{Code, Finding, Report, closest, pointer};
 use crate::settings::Duration;
 
 /// The maximum number of steps in a scenario.
@@ -26,7 +26,7 @@ const STEP_KEYS: [&str; 5] = ["at", "what", "which", "for", "replicas"];
 ///
 /// ```
 /// # use rqchart_core::release::{ChartInfo, KubeVersion, Release};
-/// # use rqchart_core::{simulate::{self, Simulator}, topology::Topology, settings::latest::Values};
+/// # use rqchart_core::{simulate::{self, Simulator}, topology::Topology, settings::Values};
 /// # use serde_json::json;
 /// # let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
 /// # let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
@@ -36,7 +36,7 @@ const STEP_KEYS: [&str; 5] = ["at", "what", "which", "for", "replicas"];
 /// assert_eq!(findings[0].path, "/steps/0/at");
 /// assert_eq!(findings[0].message, "a time can't be negative");
 /// ```
-pub fn read(json: &Value, simulator: &Simulator) -> Result<Scenario, Vec<Diagnostic>> {
+pub fn read(json: &Value, simulator: &Simulator) -> Result<Scenario, Vec<Finding>> {
     let mut reader = Reader(Vec::new());
     let scenario = reader.scenario(json);
     let Reader(mut findings) = reader;
@@ -50,11 +50,11 @@ pub fn read(json: &Value, simulator: &Simulator) -> Result<Scenario, Vec<Diagnos
 }
 
 /// Reads JSON and collects what is wrong with it.
-struct Reader(Vec<Diagnostic>);
+struct Reader(Vec<Finding>);
 
 impl Reader {
     /// Reads everything but the steps, and each step; `None` stands for a step with a mistake.
-    fn scenario(&mut self, json: &Value) -> Option<(Scenario, Vec<Option<Step>>)> {
+    fn scenario(&mut self, json: &Value) -> Option<(Scenario, Vec<Option<ScenarioStep>>)> {
         let object = self.object(json, "", &KEYS)?;
         let ends = self.choice(object.get("ends"), "/ends", &["serving", "waiting", "either"]);
         let scenario = Scenario {
@@ -80,7 +80,7 @@ impl Reader {
         Some((scenario, steps))
     }
 
-    fn steps(&mut self, json: Option<&Value>) -> Option<Vec<Option<Step>>> {
+    fn steps(&mut self, json: Option<&Value>) -> Option<Vec<Option<ScenarioStep>>> {
         match json {
             Some(Value::Array(steps)) if steps.len() <= MAX_STEPS => {
                 let steps = steps.iter().enumerate();
@@ -99,7 +99,7 @@ impl Reader {
         None
     }
 
-    fn step(&mut self, json: &Value, path: &str) -> Option<Step> {
+    fn step(&mut self, json: &Value, path: &str) -> Option<ScenarioStep> {
         let object = self.object(json, path, &STEP_KEYS)?;
         let at = |key: &str| format!("{path}/{key}");
         let names = Action::ALL.map(Action::name);
@@ -134,7 +134,13 @@ impl Reader {
         if duration == Some(None) || replicas == Some(None) {
             return None;
         }
-        Some(Step { at: time?, what: action?, which: which?, time: duration.flatten(), replicas: replicas.flatten() })
+        Some(ScenarioStep {
+            at: time?,
+            what: action?,
+            which: which?,
+            time: duration.flatten(),
+            replicas: replicas.flatten(),
+        })
     }
 
     fn object<'a>(&mut self, json: &'a Value, path: &str, keys: &[&str]) -> Option<&'a Map<String, Value>> {
@@ -209,12 +215,12 @@ fn suggestion(text: &str, words: &[&str]) -> String {
 }
 
 /// Checks a scenario against a cluster.
-pub fn check(scenario: &Scenario, simulator: &Simulator) -> Vec<Diagnostic> {
+pub fn check(scenario: &Scenario, simulator: &Simulator) -> Vec<Finding> {
     let steps: Vec<_> = scenario.steps.iter().cloned().map(Some).collect();
     check_steps(scenario.from_nothing, &steps, &simulator.settings)
 }
 
-fn check_steps(from_nothing: bool, steps: &[Option<Step>], settings: &Settings) -> Vec<Diagnostic> {
+fn check_steps(from_nothing: bool, steps: &[Option<ScenarioStep>], settings: &Settings) -> Vec<Finding> {
     let mut findings = Vec::new();
     let readable = || steps.iter().enumerate().filter_map(|(index, step)| Some((index, step.as_ref()?)));
     for (index, step) in readable() {
@@ -228,7 +234,7 @@ fn check_steps(from_nothing: bool, steps: &[Option<Step>], settings: &Settings) 
     findings
 }
 
-fn check_step(from_nothing: bool, step: &Step, path: &str, settings: &Settings, findings: &mut Vec<Diagnostic>) {
+fn check_step(from_nothing: bool, step: &ScenarioStep, path: &str, settings: &Settings, findings: &mut Vec<Finding>) {
     let action = step.what;
     let name = action.name();
     let at = |key: &str| format!("{path}/{key}");
@@ -278,11 +284,11 @@ fn check_step(from_nothing: bool, step: &Step, path: &str, settings: &Settings, 
 }
 
 /// Whether the result of two steps depends on their order, although they have the same time.
-fn contradict(one: &Step, other: &Step, settings: &Settings) -> bool {
+fn contradict(one: &ScenarioStep, other: &ScenarioStep, settings: &Settings) -> bool {
     if one.at.as_millis() != other.at.as_millis() || (pods(one, settings) & pods(other, settings)).is_empty() {
         return false;
     }
-    let restores = |step: &Step, other: &Step| {
+    let restores = |step: &ScenarioStep, other: &ScenarioStep| {
         step.what == Action::Restore && (other.what.lasts() || other.what == Action::Restore)
     };
     match (one.what, other.what) {
@@ -294,7 +300,7 @@ fn contradict(one: &Step, other: &Step, settings: &Settings) -> bool {
     }
 }
 
-fn pods(step: &Step, settings: &Settings) -> Pods {
+fn pods(step: &ScenarioStep, settings: &Settings) -> Pods {
     if step.which.is_empty() || step.what == Action::Recover {
         return Pods::ALL;
     }

@@ -70,7 +70,7 @@ impl World<'_> {
     /// Records a step: once for each pod, or once for all of them.
     fn note_step(&mut self, action: Action, pods: Pods) {
         let existing: Pods = pods.iter().filter(|pod| self.pods[*pod].exists).collect();
-        let kind = EventKind::Step(action);
+        let kind = EventKind::ScenarioStep(action);
         if !action.concerns_pods() || existing.is_empty() {
             self.recorder.note(self.now, pods.only(), kind);
         } else if pods.len() > MAX_EVENTS_OF_STEP {

@@ -3,7 +3,7 @@
 use super::builtin::builtin;
 use super::simulator::Simulator;
 use super::trace::Verdict;
-use crate::diagnostic::{Code, Diagnostic, Finding};
+use crate::diagnostic::{Code, Finding};
 use crate::quorum::tolerated_losses;
 
 /// The built-in scenarios with one fault or operation in a running cluster, each with the setting that influences its outcome the most.
@@ -54,7 +54,7 @@ pub fn single_faults(simulator: &Simulator) -> Vec<Finding> {
         };
         let message = format!("a single fault {consequence}: scenario {name}{others}");
         let hint = format!("play it with these values: rqchart simulate --scenario {name} --output timeline");
-        let finding = Diagnostic::warning(Code::SingleFault, *setting, message).with_hint(hint);
+        let finding = Finding::warning(Code::SingleFault, *setting, message).with_hint(hint);
         findings.push(Finding { scenario: Some(name), ..finding.into() });
     }
     findings

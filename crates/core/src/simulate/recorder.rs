@@ -8,7 +8,7 @@ use crate::quorum::majority;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum EventKind {
     /// A step of the scenario.
-    Step(Action),
+    ScenarioStep(Action),
     /// The end of a step that lasts.
     StepEnded(Action),
     Created,
@@ -54,7 +54,7 @@ pub(super) enum EventKind {
 impl EventKind {
     pub(super) fn in_words(self, name: &dyn Fn(usize) -> String) -> String {
         let text = match self {
-            Self::Step(action) => action.name(),
+            Self::ScenarioStep(action) => action.name(),
             Self::StepEnded(action) => return format!("{} ends", action.name()),
             Self::Created => "created",
             Self::Deleted => "terminating",

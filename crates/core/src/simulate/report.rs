@@ -16,7 +16,7 @@ impl World<'_> {
         let event = |(at, pod, kind): &(u64, Option<usize>, EventKind)| Event {
             at: *at,
             pod: pod.map(|pod| self.name(pod)),
-            step: matches!(kind, EventKind::Step(_) | EventKind::StepEnded(_)),
+            step: matches!(kind, EventKind::ScenarioStep(_) | EventKind::StepEnded(_)),
             text: kind.in_words(&|pod| self.name(pod)),
         };
         let existing = (0..self.pods.len()).filter(|pod| self.pods[*pod].exists);

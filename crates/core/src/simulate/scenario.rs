@@ -18,7 +18,7 @@ pub struct Scenario {
     #[serde(default)]
     pub from_nothing: bool,
     /// What happens. Steps with the same time are done in this order.
-    pub steps: Vec<Step>,
+    pub steps: Vec<ScenarioStep>,
     /// The expected state at the end.
     #[serde(default)]
     pub ends: Ends,
@@ -33,7 +33,7 @@ pub struct Scenario {
 /// One thing that happens in a scenario.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
-pub struct Step {
+pub struct ScenarioStep {
     /// The time since the scenario began.
     pub at: Duration,
     /// What happens.
@@ -164,7 +164,7 @@ pub const PARTS: [&str; 3] = ["leader", "follower", "other"];
 
 impl Scenario {
     /// Creates a scenario of an installed cluster, which is expected to serve at the end.
-    pub fn new(name: impl Into<String>, about: impl Into<String>, steps: Vec<Step>) -> Self {
+    pub fn new(name: impl Into<String>, about: impl Into<String>, steps: Vec<ScenarioStep>) -> Self {
         Self {
             name: name.into(),
             about: about.into(),
@@ -198,7 +198,7 @@ impl Scenario {
     }
 }
 
-impl Step {
+impl ScenarioStep {
     /// Creates a step that happens to these pods, so many seconds after the beginning.
     pub fn new<S: Into<String>>(seconds: u32, what: Action, which: impl IntoIterator<Item = S>) -> Self {
         let which = which.into_iter().map(Into::into).collect();

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::scenario::{Action, Scenario, Step};
+use super::scenario::{Action, Scenario, ScenarioStep};
 use super::simulator::Simulator;
 use super::trace::{Trace, Verdict};
 
@@ -60,7 +60,7 @@ impl Score {
     }
 }
 
-fn repair(verdict: Verdict, writes: bool, until: Option<Until>, steps: &[Step]) -> Option<&'static str> {
+fn repair(verdict: Verdict, writes: bool, until: Option<Until>, steps: &[ScenarioStep]) -> Option<&'static str> {
     const INSPECT: &str = "Run `rqchart status RELEASE`, and follow its advice.";
     let has = |action| steps.iter().any(|step| step.what == action);
     let cuts: Vec<_> = steps.iter().filter(|step| matches!(step.what, Action::PowerCut | Action::CutOff)).collect();
@@ -97,13 +97,13 @@ impl Until {
     }
 
     /// Returns a step without this event, or `None` if the step is the event.
-    fn remove_from(self, step: &Step) -> Option<Step> {
+    fn remove_from(self, step: &ScenarioStep) -> Option<ScenarioStep> {
         let is_long = step.time.as_ref().is_some_and(|time| time.as_millis() > SHORT);
         match (self, step.what) {
             (Self::Recovery, Action::Recover) | (Self::Return, Action::Restore) => None,
             (Self::ScaleUp, Action::Scale) if step.replicas != Some(0) => None,
             (Self::Return, Action::PowerCut | Action::CutOff | Action::Freeze | Action::Drain) if is_long => {
-                Some(Step { time: None, ..step.clone() })
+                Some(ScenarioStep { time: None, ..step.clone() })
             }
             _ => Some(step.clone()),
         }

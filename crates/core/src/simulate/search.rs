@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::pods::Pods;
-use super::scenario::{Action, Ends, Scenario, Step};
+use super::scenario::{Action, Ends, Scenario, ScenarioStep};
 use super::simulator::Simulator;
 use super::steps::ResolvedStep;
 use super::trace::{Verdict, seconds};
@@ -140,7 +140,7 @@ impl Simulator {
         };
         let scenario_step = |step: &ResolvedStep| {
             let seconds = |millis: u64| u32::try_from(millis / 1000).unwrap_or(u32::MAX);
-            let scenario_step = Step::new(seconds(step.at), step.action, pod(step));
+            let scenario_step = ScenarioStep::new(seconds(step.at), step.action, pod(step));
             match step.duration {
                 Some(duration) => scenario_step.lasting(seconds(duration)),
                 None => scenario_step,

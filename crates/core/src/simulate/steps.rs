@@ -28,7 +28,7 @@ impl ResolvedStep {
 
 /// Resolves the steps of a scenario and sorts them by their times.
 pub(super) fn resolve(scenario: &Scenario, settings: &Settings) -> Vec<ResolvedStep> {
-    let step = |step: &super::scenario::Step| {
+    let step = |step: &super::scenario::ScenarioStep| {
         let (mut pods, mut roles) = (Pods::NONE, 0);
         for name in &step.which {
             match PARTS.iter().position(|role| role == name) {

@@ -7,10 +7,8 @@ use super::certificates::{issued_secret, tls_mount};
 use super::container::secret_source;
 use super::metadata::checksum;
 use super::{Certificate, Member, Mount, Names, certificates};
-use crate::compat::frozen::{freeze, freeze_twice};
 use crate::release::Release;
-use crate::settings::latest::{Tls, Values};
-use crate::settings::{Auth, Password, Permission, Text, User};
+use crate::settings::{Auth, Password, Permission, Text, Tls, User, Values};
 
 /// The folder with the Secret of users. It is outside the scripts' folder, because that is a `ConfigMap` volume, in which
 /// nothing else can be mounted.
@@ -50,17 +48,7 @@ pub struct Access {
     pub auth: Auth,
     /// The settings of `tls`.
     #[serde(skip)]
-    pub tls_values: Tls,
-    #[doc(hidden)]
-    #[deprecated(note = "use `tls_values`")]
-    #[expect(deprecated)]
-    #[serde(skip)]
-    pub tls_settings: crate::settings::Tls,
-    #[doc(hidden)]
-    #[deprecated(note = "use `tls_values`")]
-    #[expect(deprecated)]
-    #[serde(skip)]
-    pub tls: crate::values::Tls,
+    pub tls: Tls,
 }
 
 /// A rendered Secret with rqlited's users.
@@ -97,17 +85,13 @@ impl Access {
             certificates: certificates::resolve(values, names, release, members),
             users,
             auth: auth.clone(),
-            tls_values: tls.clone(),
-            #[expect(deprecated)]
-            tls_settings: freeze(tls),
-            #[expect(deprecated)]
-            tls: freeze_twice(tls),
+            tls: tls.clone(),
         }
     }
 
     /// Returns the names of Secrets that users must create themselves.
     pub fn existing_secrets(&self) -> Vec<&str> {
-        let tls = self.tls_values.sides().flat_map(|side| [side.secret_name, side.ca_secret_name]);
+        let tls = self.tls.sides().flat_map(|side| [side.secret_name, side.ca_secret_name]);
         tls.chain([self.auth.existing_secret.as_ref()]).flatten().map(Text::as_str).collect()
     }
 

@@ -8,8 +8,7 @@ use super::certificates::issued_secret;
 use super::{Argument, Names};
 use crate::capacity::{Capacity, WARNING_PERCENT, volume};
 use crate::quorum::tolerated_losses;
-use crate::settings::latest::Values;
-use crate::settings::{AlertName, Duration};
+use crate::settings::{AlertName, Duration, Values};
 
 /// [`AlertName`] is released, and can't get this name. The alert is disabled together with `RqliteDiskFilling`.
 pub const CAPACITY_ALERT: &str = "RqliteCapacityLow";

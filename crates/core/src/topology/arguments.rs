@@ -8,8 +8,7 @@ use super::certificates::tls_mount;
 use super::{Access, Backup, Cdc, extensions, otlp};
 use crate::diagnostic::pointer;
 use crate::rqlited::{Flag, Version};
-use crate::settings::latest::{Tls, Values};
-use crate::settings::{Duration, Membership, Otlp, Rqlite};
+use crate::settings::{Duration, Membership, Otlp, Rqlite, Tls, Values};
 
 /// An argument of rqlited.
 #[derive(Debug, Clone, PartialEq, Eq)]

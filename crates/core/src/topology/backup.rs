@@ -11,10 +11,9 @@ use serde_json::{Value, json};
 use super::container::{MountPoint, key_variables, secret_source};
 use super::metadata::checksum;
 use super::{Mount, Names, Uploader};
-use crate::settings::latest::Values;
 use crate::settings::{
     AccessMode, AutomaticBackup, EnvName, EnvVar, FileStore, Gcs, JobResources, NamedObject, Quantity, Restore, S3,
-    VolumeMount,
+    Values, VolumeMount,
 };
 
 /// The folder with rqlited's backup files in each pod.

@@ -8,8 +8,9 @@ use super::container::cpu_limit;
 use super::uploader::connection_variables;
 use super::{Mount, Names, Place, PodSet, Uploader};
 use crate::release::Release;
-use crate::settings::latest::{ScheduledBackup, Values};
-use crate::settings::{BackupVolume, Int, JobResources, NamedObject, ObjectKey, S3, S3Folder, VolumeMount};
+use crate::settings::{
+    BackupVolume, Int, JobResources, NamedObject, ObjectKey, S3, S3Folder, ScheduledBackup, Values, VolumeMount,
+};
 
 /// The folder of the job's volume for backups.
 const BACKUPS_PATH: &str = "/backups";

@@ -4,8 +4,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::Cluster;
-use crate::settings::latest::Values;
-use crate::settings::{EvictionPolicy, ReaderBudget, Share};
+use crate::settings::{EvictionPolicy, ReaderBudget, Share, Values};
 
 /// A PodDisruptionBudget.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -5,8 +5,7 @@ use serde_json::{Value, json};
 
 use super::metadata::checksum;
 use super::{Mount, Names};
-use crate::settings::latest::Values;
-use crate::settings::{self, DnsName, Duration, RetryPolicy};
+use crate::settings::{self, DnsName, Duration, RetryPolicy, Values};
 
 /// The folder with rqlited's configuration file in each pod.
 const CONFIG_PATH: &str = "/etc/rqlite-cdc";

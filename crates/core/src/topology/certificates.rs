@@ -7,11 +7,8 @@ use serde::Serialize;
 
 use super::container::MountPoint;
 use super::{Member, Names, placeholder};
-use crate::compat::frozen::freeze;
-use crate::compat::settings::ReleasedIssuerKind;
 use crate::release::Release;
-use crate::settings::TlsSide;
-use crate::settings::latest::Values;
+use crate::settings::{TlsSide, Values};
 
 /// A `Certificate` of cert-manager.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -24,12 +21,7 @@ pub struct Certificate {
     /// The API group of the issuer.
     pub issuer_group: String,
     /// The kind of the issuer, such as `ClusterIssuer`.
-    #[serde(rename = "issuer_kind")]
-    pub issuer_kind_name: String,
-    #[doc(hidden)]
-    #[deprecated(note = "use `issuer_kind_name`: external issuers have other kinds")]
-    #[serde(skip)]
-    pub issuer_kind: ReleasedIssuerKind,
+    pub issuer_kind: String,
     /// The common name, if peers check one.
     pub common_name: Option<String>,
     /// The DNS names that the certificate is valid for.
@@ -52,9 +44,7 @@ pub(super) fn resolve(values: &Values, names: &Names, release: &Release, members
             name: issued_secret(&side, names),
             issuer: issuer.name.to_string(),
             issuer_group: issuer.group.to_string(),
-            issuer_kind_name: issuer.kind.to_string(),
-            #[expect(deprecated)]
-            issuer_kind: freeze(&issuer.kind),
+            issuer_kind: issuer.kind.to_string(),
             common_name: side.common_name.map(ToString::to_string),
             dns_names,
             ip_addresses,

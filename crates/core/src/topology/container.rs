@@ -5,8 +5,7 @@ use std::borrow::Cow;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::settings::latest::Values;
-use crate::settings::{Digest, EnvName, EnvVar, Quantity, Registry, Repository, S3Credentials};
+use crate::settings::{Digest, EnvName, EnvVar, Quantity, Registry, Repository, S3Credentials, Values};
 
 /// The folder with the chart's scripts in each pod.
 pub(super) const SCRIPTS: &str = "/etc/rqlite";

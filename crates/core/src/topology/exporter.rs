@@ -11,8 +11,7 @@ use super::container::{MountPoint, cpu_limit, image_reference};
 use super::metadata::checksum;
 use super::{Access, HTTP_PORT, Mount, Names, PROBE_USER};
 use crate::metrics::{METRICS, Metric, Source};
-use crate::settings::latest::Values;
-use crate::settings::{ContainerSecurity, ExporterResources, NetworkPeer, PullPolicy, Quantity};
+use crate::settings::{ContainerSecurity, ExporterResources, NetworkPeer, PullPolicy, Quantity, Values};
 
 /// The folder with the exporter's configuration in its container.
 const CONFIG_PATH: &str = "/etc/exporter";
@@ -122,7 +121,7 @@ fn resources(values: &Values) -> ExporterResources {
 
 /// Returns the volume with the certificate for the HTTP API, if that uses TLS.
 fn client_tls_mount(access: &Access) -> Option<MountPoint> {
-    access.tls_values.sides().find(|side| side.name == "client").map(|side| tls_mount(&side))
+    access.tls.sides().find(|side| side.name == "client").map(|side| tls_mount(&side))
 }
 
 /// Returns the exporter's modules: how to connect to rqlited, and which metrics to read from each answer.

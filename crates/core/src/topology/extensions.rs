@@ -3,8 +3,7 @@
 use serde_json::json;
 
 use super::Mount;
-use crate::settings::latest::Values;
-use crate::settings::{Extension, ImageFile};
+use crate::settings::{Extension, ImageFile, Values};
 
 /// The folder with the extensions of rqlite's image.
 const BUILTIN_PATH: &str = "/opt/extensions";

@@ -5,8 +5,7 @@
 
 use serde_json::{Value, json};
 
-use crate::settings::latest::Values;
-use crate::settings::{Lifecycle, Object, Patch};
+use crate::settings::{Lifecycle, Object, Patch, Values};
 
 /// How long rqlited keeps serving after its pod was deleted, in seconds.
 pub(crate) const PAUSE_SECONDS: i64 = 3;

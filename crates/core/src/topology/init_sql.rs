@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::Mount;
-use crate::settings::latest::Values;
+use crate::settings::Values;
 
 /// The volume is optional, because only a new cluster needs it: the object may be deleted later.
 pub(super) fn mount(values: &Values) -> Option<Mount> {

@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::Names;
 use super::names::{Component, SetNames};
 use crate::quorum;
-use crate::settings::latest::Values;
+use crate::settings::Values;
 
 /// The highest number of seeds: the pods 0, 1 and 2 can start a new cluster together.
 ///

@@ -7,8 +7,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::Names;
 use crate::release::Release;
-use crate::settings::latest::Values;
-use crate::settings::{Annotations, Labels, QualifiedName};
+use crate::settings::{Annotations, Labels, QualifiedName, Values};
 
 /// Labels or annotations as plain text.
 type TextMap = BTreeMap<String, String>;

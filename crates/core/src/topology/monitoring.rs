@@ -11,8 +11,7 @@ use super::{Access, Argument, Exporter, Metadata, Names};
 use crate::capacity::Capacity;
 use crate::metrics::Source;
 use crate::release::Release;
-use crate::settings::Object;
-use crate::settings::latest::Values;
+use crate::settings::{Object, Values};
 
 /// The objects for monitoring the cluster.
 #[derive(Debug, Clone, PartialEq, Serialize)]

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use crate::release::Release;
-use crate::settings::latest::Values;
+use crate::settings::Values;
 
 /// The names of the release's objects.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -5,8 +5,7 @@ use serde_json::{Map, Value};
 use super::Metadata;
 use crate::kinds;
 use crate::release::Release;
-use crate::settings::ExtraObject;
-use crate::settings::latest::Values;
+use crate::settings::{ExtraObject, Values};
 
 /// Returns the added objects with the namespace, labels and annotations of the release where they set none themselves.
 pub(super) fn resolve(values: &Values, release: &Release, metadata: &Metadata) -> Vec<Value> {

@@ -2,8 +2,7 @@
 
 use super::Mount;
 use super::container::secret_source;
-use crate::settings::DnsName;
-use crate::settings::latest::Values;
+use crate::settings::{DnsName, Values};
 
 /// The folder with the collector's CA in the rqlite container.
 pub(super) const CA_PATH: &str = "/etc/rqlite-otlp-ca";

@@ -9,10 +9,9 @@ use super::container::{SCRIPTS, image_reference};
 use super::paths::lies_in;
 use super::shared::SharedParts;
 use super::{Mount, Probes, Scheduling, SideCar, extensions, hooks, otlp};
-use crate::settings::latest::Values;
 use crate::settings::{
     Container, ContainerSecurity, DnsConfig, DnsPolicy, EnvFrom, EnvVar, HostAlias, Lifecycle, NamedObject,
-    PodSecurity, PullPolicy, ReadinessGate, Resources, TerminationMessagePolicy, VolumeMount,
+    PodSecurity, PullPolicy, ReadinessGate, Resources, TerminationMessagePolicy, Values, VolumeMount,
 };
 
 /// Where the database's volume is mounted. The image declares this path as a volume. rqlited gets a folder in it, because

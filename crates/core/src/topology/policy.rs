@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use super::Metadata;
-use crate::settings::latest::Values;
-use crate::settings::{EgressRule, IngressRule, NetworkPeer, NetworkPort, Port, Protocol};
+use crate::settings::{EgressRule, IngressRule, NetworkPeer, NetworkPort, Port, Protocol, Values};
 
 /// The NetworkPolicy for all pods of the release.
 ///

@@ -5,8 +5,7 @@ use serde_json::{Value, json};
 
 use super::Access;
 use super::container::SCRIPTS;
-use crate::settings::latest::Values;
-use crate::settings::{self, Formation, Int, Object};
+use crate::settings::{self, Formation, Int, Object, Values};
 
 /// The shortest timeout, in seconds, of the probes that run `alive.sh` and `ready.sh`. One run of `ready.sh` can linger for 20 s of it.
 pub const MIN_SCRIPT_TIMEOUT: i64 = 30;

@@ -1,7 +1,6 @@
 //! Puts the settings of the readers on top of those of the voters.
 
-use crate::settings::latest::Values;
-use crate::settings::{AutomaticBackup, Cdc, Formation, InitSql, Readers, Restore};
+use crate::settings::{AutomaticBackup, Cdc, Formation, InitSql, Readers, Restore, Values};
 
 impl Readers {
     /// Returns the values that apply to the readers: those of the voters, overridden by the settings in `readers`.

@@ -6,8 +6,7 @@ use serde::Serialize;
 
 use super::Metadata;
 use super::metadata::to_text;
-use crate::settings::latest::Values;
-use crate::settings::{self, IngressPath, IngressTls, ParentRef, PathType, RoutePath, UrlPath};
+use crate::settings::{self, IngressPath, IngressTls, ParentRef, PathType, RoutePath, UrlPath, Values};
 
 /// An Ingress for the Service for clients.
 #[derive(Debug, Clone, PartialEq, Serialize)]

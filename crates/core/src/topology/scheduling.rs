@@ -2,8 +2,7 @@
 
 use serde::Serialize;
 
-use crate::settings::latest::Values;
-use crate::settings::{Labels, Object, Spread, Toleration, TopologySpread};
+use crate::settings::{Labels, Object, Spread, Toleration, TopologySpread, Values};
 
 /// The fields of a pod template that decide on which nodes pods run.
 #[derive(Debug, Clone, PartialEq, Serialize)]

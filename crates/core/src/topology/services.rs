@@ -6,10 +6,9 @@ use serde::Serialize;
 
 use super::{Member, Metadata, Names, placeholder};
 use crate::diagnostic::pointer;
-use crate::settings::latest::Values;
 use crate::settings::{
     Cidr, ClientService, Int, Ip, IpFamily, IpFamilyPolicy, PerPodServices, Port, QualifiedName, ServiceType,
-    SessionAffinity, TrafficDistribution, TrafficPolicy,
+    SessionAffinity, TrafficDistribution, TrafficPolicy, Values,
 };
 
 /// The port of rqlite's HTTP API in every pod.

@@ -8,8 +8,7 @@ use super::metadata::{self, merge, to_text};
 use super::shared::SharedParts;
 use super::{Argument, Budget, Component, Headless, Member, Pod, Storage, arguments, members};
 use crate::diagnostic::is_within;
-use crate::settings::latest::Values;
-use crate::settings::{Formation, Int, UpdateStrategy};
+use crate::settings::{Formation, Int, UpdateStrategy, Values};
 
 /// A StatefulSet with its pods, volumes, headless Service and disruption budget.
 #[derive(Debug, Clone, PartialEq)]

@@ -7,8 +7,9 @@ use serde_json::{Value, json};
 
 use super::Member;
 use super::metadata::{claim_annotations, merge};
-use crate::settings::latest::Values;
-use crate::settings::{AccessMode, ClaimTemplate, DataSource, LabelSelector, LocalVolumes, Quantity, Retention};
+use crate::settings::{
+    AccessMode, ClaimTemplate, DataSource, LabelSelector, LocalVolumes, Quantity, Retention, Values,
+};
 
 /// The volumes of a pod set.
 #[derive(Debug, Clone, PartialEq, Serialize)]

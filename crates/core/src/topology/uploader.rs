@@ -8,8 +8,7 @@ use serde_json::{Value, json};
 use super::Mount;
 use super::container::{SCRIPTS, image_reference, key_variables, secret_source, secret_variable};
 use crate::rclone::SECRET_FOLDER;
-use crate::settings::latest::Values;
-use crate::settings::{Endpoint, EnvFrom, EnvName, EnvVar, PullPolicy, Remote, S3Folder, VolumeMount};
+use crate::settings::{Endpoint, EnvFrom, EnvName, EnvVar, PullPolicy, Remote, S3Folder, Values, VolumeMount};
 
 /// The container that uploads each scheduled backup. The rest of it is as in the container that makes the backup.
 #[derive(Debug, Clone, PartialEq, Serialize)]

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::topology::Topology;
 
 use super::Stream;
@@ -20,7 +21,7 @@ pub(super) fn run(stream: &Stream<'_>, rendered: &Rendered, operation: Operation
     let places = Places::new(&stream.files, &mut manifests, &stream.lines);
     let others = match objects::parse(&rendered.documents) {
         Ok(others) => others,
-        Err(findings) => return findings.into_iter().map(Finding::from).collect(),
+        Err(findings) => return findings,
     };
     let namespace = rendered.topology.as_deref().map(|topology| topology.namespace.as_str());
     let mut known: HashMap<_, _> = others.iter().map(|object| (object.identity(namespace), object)).collect();
@@ -62,7 +63,7 @@ fn conflict(manifest: &Manifest, known: &HashMap<Identity<'_>, &Manifest>) -> Op
             (Code::DuplicateObject, "extraObjects or the release's chart has the same object", "remove one of them")
         }
     };
-    Some(about(manifest, Diagnostic::error(code, &manifest.path, message).with_hint(hint)))
+    Some(about(manifest, Finding::error(code, &manifest.path, message).with_hint(hint)))
 }
 
 /// Warns if the renderer seems to have had another namespace than the release.
@@ -73,9 +74,9 @@ fn other_namespace(manifests: &[Manifest], topology: &Topology) -> Option<Findin
     let other = first.namespace.as_deref().filter(|_| !namespaces.contains(own))?;
     let message = format!("it is in the namespace {other}, and the database is in {own}");
     let hint = format!("if that is a mistake, give the renderer the same namespace: helm template -n {own}");
-    Some(about(first, Diagnostic::warning(Code::Contradiction, &first.path, message).with_hint(hint)))
+    Some(about(first, Finding::warning(Code::Contradiction, &first.path, message).with_hint(hint)))
 }
 
-fn about(manifest: &Manifest, diagnostic: Diagnostic) -> Finding {
-    Finding::from(diagnostic).about(&manifest.kind, &manifest.name)
+fn about(manifest: &Manifest, finding: Finding) -> Finding {
+    finding.about(&manifest.kind, &manifest.name)
 }

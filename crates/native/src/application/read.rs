@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::HashMap;
 
-use rqchart_core::diagnostic::{Diagnostic, Finding};
+use rqchart_core::diagnostic::Finding;
 use rqchart_yaml::writer;
 use serde_json::{Value, json};
 
@@ -47,12 +47,12 @@ pub(super) fn run<'a>(application: &'a Application, target: &Target) -> Result<S
     };
     let documents: Vec<_> = manifests.iter().zip(templates.iter().copied()).map(document).collect();
     // The reader of documents has lower limits, and later stages rely on it.
-    objects::parse(&documents).map_err(|findings| findings.into_iter().map(Finding::from).collect::<Vec<_>>())?;
+    objects::parse(&documents).map_err(|findings| findings)?;
     Ok(Stream { files, manifests, lines, templates, documents })
 }
 
 /// Adds the name of a template to the message of a finding.
-pub(super) fn name_template(finding: &mut Diagnostic, template: Option<&str>) {
+pub(super) fn name_template(finding: &mut Finding, template: Option<&str>) {
     finding.message.extend(template.map(|name| format!(" ({name})")));
 }
 

@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::PathBuf;
 use std::str::FromStr;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::internal::CHART_KEY;
 use rqchart_core::rules::elsewhere::CHART_REFERENCE;
 use serde_json::Value;
@@ -129,8 +129,9 @@ impl NamedChart {
     /// Returns the error for a chart that can't be loaded.
     #[doc(hidden)] // for the program
     pub fn mistake(message: &str, hint: Option<&str>) -> Finding {
-        let error = Diagnostic::error(Code::InvalidValue, POINTER, message);
-        Finding::from(Diagnostic { hint: hint.map(str::to_owned), ..error }).with_rule(&CHART_REFERENCE)
+        let mut error = Finding::error(Code::InvalidValue, POINTER, message).with_rule(&CHART_REFERENCE);
+        error.hint = hint.map(str::to_owned);
+        error
     }
 
     /// Returns an error if the values of a chart name a chart themselves.
@@ -163,12 +164,9 @@ pub(crate) fn check_empty(values: &Merged<'_>) -> Option<Finding> {
     let mut lines = [value].into_iter().chain(rest).map(str::trim);
     let next = lines.find(|line| !line.is_empty() && !line.starts_with('#')).unwrap_or_default();
     let is_explicit = ["null", "Null", "NULL", "~"].iter().any(|word| next.starts_with(word));
-    let warning = Diagnostic::warning(
-        Code::InvalidValue,
-        POINTER,
-        "the key has no value, so the release gets the built-in chart",
-    );
-    (!is_explicit).then(|| Finding::from(warning.with_hint(EXAMPLES)).with_rule(&CHART_REFERENCE))
+    let warning =
+        Finding::warning(Code::InvalidValue, POINTER, "the key has no value, so the release gets the built-in chart");
+    (!is_explicit).then(|| warning.with_hint(EXAMPLES).with_rule(&CHART_REFERENCE))
 }
 
 /// Checks the value of the key for a renderer. A chart that the caller has loaded overrides it, as `--chart` does.

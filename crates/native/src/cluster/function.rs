@@ -9,7 +9,7 @@
 //! Tools such as kpt write the result back into the files that are the next input, so the manifests of earlier runs are
 //! replaced. Their labels name the cluster. Those without labels, such as `extraObjects`, get the annotation [`OWNER`].
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Finding};
 use serde_json::{Map, Value};
 
 use super::annotate::{annotated, tool_annotations};
@@ -27,10 +27,10 @@ pub const OWNER: &str = "rqchart.github.io/cluster";
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Output {
-    /// The text for standard output. With an error among the diagnostics, the items are those of the input.
+    /// The text for standard output. With an error among the findings, the items are those of the input.
     pub text: String,
     /// The findings about all clusters, without free text. `results` in the text contains them, too.
-    pub diagnostics: Vec<Diagnostic>,
+    pub findings: Vec<Finding>,
 }
 
 /// Runs the function on a `ResourceList`, a `List`, or a stream of manifests.
@@ -57,7 +57,7 @@ pub struct Output {
 ///   spec: {replicas: 5}
 /// ";
 /// let output = function::run(&Clusters::new(&renderer), input)?;
-/// assert!(output.text.contains("\n  kind: StatefulSet\n") && output.diagnostics.is_empty());
+/// assert!(output.text.contains("\n  kind: StatefulSet\n") && output.findings.is_empty());
 /// # Ok::<(), rqchart::Error>(())
 /// ```
 pub fn run(clusters: &Clusters<'_>, input: &str) -> Result<Output, Error> {
@@ -71,7 +71,7 @@ pub fn run_with(clusters: &Clusters<'_>, input: &str, load: &LoadChart<'_>) -> R
         let replaced = stream::replace_with(clusters, "<stdin>", input, load)?;
         return Ok(Output {
             text: replaced.text,
-            diagnostics: replaced.findings.iter().map(|it| it.masked().into()).collect(),
+            findings: replaced.findings.iter().map(|it| it.masked().into()).collect(),
         });
     };
     let mut findings = Findings::default();
@@ -86,18 +86,18 @@ pub fn run_with(clusters: &Clusters<'_>, input: &str, load: &LoadChart<'_>) -> R
         rendered.push(Rendered { place, object: &item.object, owner, cluster });
     }
     let items = new_items(&list, &rendered, &mut findings);
-    let (diagnostics, results) = findings.0.into_iter().unzip::<_, _, Vec<_>, Vec<_>>();
-    let has_error = diagnostics.iter().any(Diagnostic::is_error);
+    let (findings, results) = findings.0.into_iter().unzip::<_, _, Vec<_>, Vec<_>>();
+    let has_error = findings.iter().any(Finding::is_error);
     let items = if has_error { (0..list.items.len()).map(NewItem::Kept).collect() } else { items };
-    Ok(Output { text: list.write(&items, results), diagnostics })
+    Ok(Output { text: list.write(&items, results), findings })
 }
 
 /// The findings, each with its entry of `results`.
 #[derive(Default)]
-struct Findings(Vec<(Diagnostic, Value)>);
+struct Findings(Vec<(Finding, Value)>);
 
 impl Findings {
-    fn extend(&mut self, findings: impl IntoIterator<Item = Diagnostic>, object: &Value) {
+    fn extend(&mut self, findings: impl IntoIterator<Item = Finding>, object: &Value) {
         self.0.extend(findings.into_iter().map(|finding| {
             let result = result(&finding, object);
             (finding, result)
@@ -121,7 +121,7 @@ fn cluster_objects<'l>(list: &'l ResourceList<'_>, findings: &mut Findings) -> V
     // Without settings, it only says which function to run.
     let has_settings = |object: &Value| object["kind"] != "ConfigMap" || object["data"].is_object();
     if let Some(item) = config.take_if(|item| !is_cluster(&item.object)).filter(|item| has_settings(&item.object)) {
-        let finding = Diagnostic::error(Code::InvalidValue, "/kind", "the function has no settings of this kind");
+        let finding = Finding::error(Code::InvalidValue, "/kind", "the function has no settings of this kind");
         findings.extend([finding.with_hint(format!("write the object as {KIND} of {API_VERSION}"))], &item.object);
     }
     // kustomize also adds the functionConfig of a generator to the items.
@@ -159,7 +159,7 @@ fn new_items(list: &ResourceList<'_>, rendered: &[Rendered<'_>], findings: &mut 
             if same.is_some_and(|index| !is_replaced(index)) {
                 let Manifest { kind, name, .. } = manifest;
                 let message = format!("{kind}/{name} is among the items already, and belongs to something else");
-                let finding = Diagnostic::error(Code::DuplicateObject, "", message);
+                let finding = Finding::error(Code::DuplicateObject, "", message);
                 findings.extend([finding.with_hint("remove it, or rename the cluster")], object);
             }
             let mut annotations = same.map_or_else(Map::new, |index| tool_annotations(&list.items[index].object));

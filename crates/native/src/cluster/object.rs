@@ -1,6 +1,6 @@
 //! Reads `RqliteCluster` objects. Their values are read as strictly as values files.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, closest, pointer};
+use rqchart_core::diagnostic::{Code, Finding, closest, pointer};
 
 use super::{API_VERSION, KIND};
 use crate::findings::{hide_secrets, is_readable, locate, mark_free_text};
@@ -25,13 +25,13 @@ impl ObjectText {
     pub(super) fn split(source: &str, text: &str) -> Result<Self, Vec<crate::Finding>> {
         let whole = values::document(source, text);
         if !is_readable(&whole) {
-            let mut findings: Vec<_> = whole.diagnostics().iter().cloned().map(Into::into).collect();
+            let mut findings: Vec<_> = whole.findings().iter().cloned().map(Into::into).collect();
             hide_secrets(&mut findings, &whole);
             mark_free_text(&mut findings, &whole);
             return Err(findings);
         }
         let outline = Outline::of(text, &[]).map_err(|refusal| {
-            vec![Diagnostic::error(Code::UnsupportedYaml, "", format!("{source} can't be read: {refusal}")).into()]
+            vec![Finding::error(Code::UnsupportedYaml, "", format!("{source} can't be read: {refusal}")).into()]
         })?;
         Ok(match outline.and_then(|outline| outline.value("spec")) {
             Some(spec) => Self { envelope: clear(text, &spec), spec: keep(text, &spec) },
@@ -64,37 +64,35 @@ impl<'t> Envelope<'t> {
         objects::text(self.0.values(), pointer).filter(|text| !text.is_empty())
     }
 
-    pub(super) fn check(&self) -> Vec<Diagnostic> {
+    pub(super) fn check(&self) -> Vec<Finding> {
         let mut findings = Vec::new();
         let expected = [("apiVersion", API_VERSION), ("kind", KIND)];
         for (key, expected) in expected {
             let value = &self.0.values()[key];
             if value != expected {
                 let message = format!("this is {value}, which rqchart doesn't know");
-                let finding = Diagnostic::error(Code::InvalidValue, pointer("", key), message);
+                let finding = Finding::error(Code::InvalidValue, pointer("", key), message);
                 findings.push(finding.with_hint(format!("write {expected}")));
             }
         }
         let keys = self.0.values().as_object().into_iter().flat_map(|object| object.keys());
         for key in keys.filter(|key| !KEYS.contains(&key.as_str())) {
-            let finding =
-                Diagnostic::error(Code::UnknownKey, pointer("", key), format!("there is no field {key:?} here"));
+            let finding = Finding::error(Code::UnknownKey, pointer("", key), format!("there is no field {key:?} here"));
             let hint = closest(key, KEYS.into_iter())
                 .map_or("settings belong into spec".to_owned(), |known| format!("did you mean {known:?}?"));
             findings.push(finding.with_hint(hint));
         }
         for path in ["/metadata/name", "/metadata/namespace"] {
             if self.0.values().pointer(path).is_some_and(|value| !value.is_string() && !value.is_null()) {
-                findings
-                    .push(Diagnostic::error(Code::WrongType, path, "this is not text").with_hint("put it in quotes"));
+                findings.push(Finding::error(Code::WrongType, path, "this is not text").with_hint("put it in quotes"));
             }
         }
         let located = findings.into_iter().map(|finding| self.locate(finding));
-        self.0.diagnostics().iter().cloned().chain(located).collect()
+        self.0.findings().iter().cloned().chain(located).collect()
     }
 
     /// Adds the place that a finding is about.
-    pub(super) fn locate(&self, finding: Diagnostic) -> Diagnostic {
+    pub(super) fn locate(&self, finding: Finding) -> Finding {
         locate(finding, &self.0)
     }
 }

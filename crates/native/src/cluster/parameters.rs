@@ -1,6 +1,6 @@
 //! Settings as parameters of an Argo CD plugin. Argo CD only knows text, so each value gets the type of its setting.
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::schema::{Reference, Setting};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
@@ -125,7 +125,7 @@ fn typed(path: &str, text: &str) -> Option<Value> {
 
 /// Returns the parameters that variables of an Application's `plugin.env` set, such as `STORAGE_SIZE` for `storage.size`, and
 /// a warning for each variable that names no setting.
-pub fn from_environment(variables: impl IntoIterator<Item = (String, String)>) -> (Vec<Parameter>, Vec<Diagnostic>) {
+pub fn from_environment(variables: impl IntoIterator<Item = (String, String)>) -> (Vec<Parameter>, Vec<Finding>) {
     let (mut parameters, mut findings) = (Vec::new(), Vec::new());
     let leaves = leaves(Reference::built_in());
     for (variable, text) in variables {
@@ -134,7 +134,7 @@ pub fn from_environment(variables: impl IntoIterator<Item = (String, String)>) -
             parameters.push(Parameter { name: path.clone(), string: Some(text), ..Parameter::default() });
         } else {
             let message = format!("the variable {variable:?} of the Application names no setting");
-            let finding = Diagnostic::warning(Code::UnusedValue, "", message);
+            let finding = Finding::warning(Code::UnusedValue, "", message);
             findings.push(finding.with_hint("for storage.size, write STORAGE_SIZE"));
         }
     }

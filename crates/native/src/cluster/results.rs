@@ -1,12 +1,12 @@
 //! Findings as `results` of a KRM function.
 
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 use serde_json::{Map, Value, json};
 
 use crate::objects::views::{ObjectExt as _, ObjectView};
 
 /// Returns a finding as an entry of `results`. `object` is the one that the finding is about.
-pub(super) fn result(finding: &Diagnostic, object: &Value) -> Value {
+pub(super) fn result(finding: &Finding, object: &Value) -> Value {
     let message = match &finding.hint {
         Some(hint) => format!("{} ({hint})", finding.message),
         None => finding.message.clone(),

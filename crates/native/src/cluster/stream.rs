@@ -1,11 +1,10 @@
 //! Replaces `RqliteCluster` objects in a stream of manifests, such as Helm's, and leaves everything else byte for byte.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::{Code, Finding};
 use serde_json::Value;
 
 use super::annotate::{annotated, tool_annotations};
 use super::{Clusters, LoadChart, RenderedCluster};
-use crate::compat::diagnostics;
 use crate::objects::documents::{self, Part, parts};
 use crate::objects::list_items;
 use crate::objects::rqlite_cluster::{GROUP, is_cluster};
@@ -22,8 +21,6 @@ pub struct Replaced {
     pub clusters: Vec<RenderedCluster>,
     /// The findings about all objects.
     pub findings: Vec<Finding>,
-    /// The same, without their rules and corrections.
-    pub diagnostics: Vec<Diagnostic>,
 }
 
 /// Replaces each `RqliteCluster` object in a stream by the manifests of its cluster.
@@ -56,12 +53,7 @@ pub fn replace(clusters: &Clusters<'_>, name: &str, text: &str) -> Result<Replac
 /// Does the same as [`replace`], with the charts that the objects name.
 #[doc(hidden)] // for the program
 pub fn replace_with(clusters: &Clusters<'_>, name: &str, text: &str, load: &LoadChart<'_>) -> Result<Replaced, Error> {
-    let mut replaced = Replaced {
-        text: String::with_capacity(text.len()),
-        clusters: Vec::new(),
-        findings: Vec::new(),
-        diagnostics: Vec::new(),
-    };
+    let mut replaced = Replaced { text: String::with_capacity(text.len()), clusters: Vec::new(), findings: Vec::new() };
     let mut copied = 0;
     // Escapes and the tag `!!binary` can spell the group, too.
     for part in parts(text).filter(|part| part.text.contains(GROUP) || part.text.contains(['\\', '!'])) {
@@ -73,9 +65,8 @@ pub fn replace_with(clusters: &Clusters<'_>, name: &str, text: &str, load: &Load
             continue;
         };
         let mut cluster = clusters.render_with(&source, &document, load)?;
-        cluster.diagnostics.clear();
         replaced.findings.append(&mut cluster.findings);
-        replaced.findings.extend(duplicate(&replaced.clusters, &cluster).map(Finding::from));
+        replaced.findings.extend(duplicate(&replaced.clusters, &cluster));
         let annotations = tool_annotations(&object);
         let documents: Vec<_> = cluster
             .documents
@@ -90,7 +81,6 @@ pub fn replace_with(clusters: &Clusters<'_>, name: &str, text: &str, load: &Load
         replaced.clusters.push(cluster);
     }
     replaced.text.push_str(&text[copied..]);
-    replaced.diagnostics = diagnostics(&replaced.findings);
     Ok(replaced)
 }
 
@@ -105,7 +95,7 @@ fn with_source(name: &str, part: &Part<'_>) -> (String, String) {
 }
 
 /// Returns the `RqliteCluster` object that a document consists of, if it is one.
-fn cluster_object(document: &str) -> Result<Option<Value>, Box<Diagnostic>> {
+fn cluster_object(document: &str) -> Result<Option<Value>, Box<Finding>> {
     let mut objects = Vec::new();
     for value in documents::read(document) {
         match value {
@@ -119,14 +109,14 @@ fn cluster_object(document: &str) -> Result<Option<Value>, Box<Diagnostic>> {
     }
     if objects.into_iter().flat_map(list_items).any(|object| is_cluster(&object)) {
         let message = "an RqliteCluster is in a list or among other JSON objects";
-        let finding = Diagnostic::error(Code::InvalidManifest, "", message);
+        let finding = Finding::error(Code::InvalidManifest, "", message);
         return Err(Box::new(finding.with_hint("write it as a YAML document of its own, after a line with `---`")));
     }
     Ok(None)
 }
 
 /// Adds the name of the source to the location of a finding.
-fn named(mut finding: Diagnostic, source: &str) -> Diagnostic {
+fn named(mut finding: Finding, source: &str) -> Finding {
     finding.location.iter_mut().for_each(|location| source.clone_into(&mut location.source));
     finding
 }
@@ -135,11 +125,11 @@ fn named(mut finding: Diagnostic, source: &str) -> Diagnostic {
 pub(super) fn duplicate<'c>(
     earlier: impl IntoIterator<Item = &'c RenderedCluster>,
     cluster: &RenderedCluster,
-) -> Option<Diagnostic> {
+) -> Option<Finding> {
     let RenderedCluster { name, namespace, .. } = cluster;
     let is_same = |other: &RenderedCluster| !name.is_empty() && other.name == *name && other.namespace == *namespace;
     earlier.into_iter().any(is_same).then(|| {
         let message = format!("there are two clusters with the name {name:?} in the namespace {namespace:?}");
-        Diagnostic::error(Code::DuplicateObject, "/metadata/name", message).with_hint("rename one of them")
+        Finding::error(Code::DuplicateObject, "/metadata/name", message).with_hint("rename one of them")
     })
 }

@@ -14,9 +14,9 @@ fn renderer() -> Renderer {
 /// Renders an object and returns its findings, each as its code and path.
 fn findings(text: &str) -> Vec<String> {
     let rendered = Clusters::new(&renderer()).render("t.yaml", text).unwrap();
-    let has_error = rendered.diagnostics.iter().any(Diagnostic::is_error);
+    let has_error = rendered.findings.iter().any(Finding::is_error);
     assert_eq!(rendered.documents.is_empty(), has_error, "{text}");
-    rendered.diagnostics.iter().map(|finding| format!("{} {}", finding.code, finding.path)).collect()
+    rendered.findings.iter().map(|finding| format!("{} {}", finding.code, finding.path)).collect()
 }
 
 #[test]
@@ -35,7 +35,7 @@ fn an_object_can_be_written_in_every_form_of_yaml() {
         let rendered = Clusters::new(&renderer).render("t.yaml", &text).unwrap();
         assert_eq!((&*rendered.name, &*rendered.namespace), ("rqdb", "db"), "{text}");
         assert_eq!(rendered.values, serde_json::json!({ "replicas": 5 }), "{text}");
-        assert!(rendered.diagnostics.is_empty() && rendered.documents.len() == 7, "{text}: {:?}", rendered.diagnostics);
+        assert!(rendered.findings.is_empty() && rendered.documents.len() == 7, "{text}: {:?}", rendered.findings);
     }
 }
 
@@ -74,7 +74,7 @@ fn every_mistake_is_reported() {
 fn findings_have_their_place_in_the_object() {
     let text = format!("{HEAD}metadata: {{name: rqdb}}\nspec:\n  storage: {{ size: 1 }}\n");
     let rendered = Clusters::new(&renderer()).render("t.yaml", &text).unwrap();
-    let places: Vec<_> = rendered.diagnostics.iter().filter_map(|finding| finding.location.as_ref()).collect();
+    let places: Vec<_> = rendered.findings.iter().filter_map(|finding| finding.location.as_ref()).collect();
     assert_eq!((places[0].line, places[0].column), (3, 1));
     assert_eq!((places[1].line, places[1].column, &*places[1].text), (5, 20, "  storage: { size: 1 }"));
 }
@@ -91,8 +91,8 @@ fn no_finding_shows_a_secret() {
         "[auth, {probePassword: hidden}]",
     ] {
         let rendered = Clusters::new(&renderer()).render("t.yaml", &object(spec)).unwrap();
-        let text = format!("{:?}", rendered.diagnostics);
-        assert!(rendered.diagnostics.iter().any(|finding| finding.location.is_some()), "{spec}: {text}");
+        let text = format!("{:?}", rendered.findings);
+        assert!(rendered.findings.iter().any(|finding| finding.location.is_some()), "{spec}: {text}");
         assert!(!text.contains("hidden") && !text.contains("hid:den"), "{spec}: {text}");
     }
 }
@@ -107,7 +107,7 @@ fn the_namespace_must_be_that_of_the_release() {
         let namespace = release.map(str::to_owned);
         let clusters = Clusters { namespace, allows_other_namespaces, ..Clusters::new(&renderer) };
         let rendered = clusters.render("t.yaml", &text).unwrap();
-        assert_eq!(rendered.diagnostics.len(), expected, "{release:?}");
+        assert_eq!(rendered.findings.len(), expected, "{release:?}");
         assert_eq!(rendered.namespace, "db");
     }
 }

@@ -78,7 +78,7 @@ impl Origins {
 /// let release = Release::new("rqdb", "default", chart.info().clone(), KubeVersion::DEFAULT).unwrap();
 /// let renderer = Renderer::new(chart)?;
 /// let values = serde_json::json!({ "labels": { "team": "storage" } });
-/// let documents = renderer.render(&values, &release)?.documents;
+/// let documents = renderer.run(rqchart::Operation::Render, &values, &release)?.documents;
 /// let origins = origins(&renderer, &values, &release)?.unwrap();
 /// for (document, line) in origins.lines_of("/labels/team") {
 ///     assert!(documents[document].text.lines().nth(line).unwrap().ends_with("team: storage"));

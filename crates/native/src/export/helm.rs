@@ -3,7 +3,7 @@
 //! Helm parses every file in `templates` as a Go template. So the manifests are in `manifests`, and each template only includes
 //! one of them: text such as `{{` stays text.
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::release::ChartInfo;
 use rqchart_core::topology::Topology;
 
@@ -17,10 +17,10 @@ const MAX_RELEASE_NAME: usize = 53;
 const WRITTEN_BY: &str = "# Written by `rqchart export helm` for the release ";
 
 /// Returns an error if Helm refuses the name of a release that Kubernetes accepts.
-pub fn check_release_name(name: &str) -> Option<Diagnostic> {
+pub fn check_release_name(name: &str) -> Option<Finding> {
     let message = || format!("Helm refuses the release name {name:?}: it is longer than {MAX_RELEASE_NAME} characters");
     let hint = "use a shorter one; fullnameOverride sets the names of the objects";
-    (name.len() > MAX_RELEASE_NAME).then(|| Diagnostic::error(Code::InvalidName, "", message()).with_hint(hint))
+    (name.len() > MAX_RELEASE_NAME).then(|| Finding::error(Code::InvalidName, "", message()).with_hint(hint))
 }
 
 /// Returns the files of a Helm chart that installs these documents, with their paths.

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Location, is_within};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Finding, Location, is_within};
 use rqchart_core::internal::CUSTOM;
 use serde_json::Value;
 
@@ -29,32 +30,33 @@ pub fn mark_free_text(findings: &mut [Finding], merged: &Merged<'_>) {
                 shown.extend(parts.map_or_else(|| vec![text.clone()], |parts| (*parts).clone()));
             }
             // The values lack what the reader has refused or replaced.
-            if merged.diagnostics().iter().any(|it| it.code == finding.code) {
+            if merged.findings().iter().any(|it| it.code == finding.code) {
                 let text = || merged.texts().find(|(name, _)| *name == at.source).map_or("", |(_, text)| text);
                 let lines: &Vec<_> = lines.entry(at.source.clone()).or_insert_with(|| text().lines().collect());
                 shown.extend(in_line(at, lines));
             }
         }
         if finding.code == Code::AmbiguousScalar && is_file_mode(&finding.path) {
-            finding.quotes_no_value = true;
+            finding.notes_mut().quotes_no_value = true;
         }
-        finding.free_text = shown;
+        finding.notes_mut().free_text = shown;
     }
 }
 
 /// The same for a finding about finished manifests, with the lines of its file.
 pub(crate) fn mark_in_manifest(finding: &mut Finding, object: &BTreeMap<String, FreeText>, lines: &[&str]) {
     let quoted = object.values().flat_map(|free| quoted_parts(finding, free));
-    finding.free_text = quoted.chain(finding.location.iter().flat_map(|at| in_line(at, lines))).collect();
+    finding.notes_mut().free_text = quoted.chain(finding.location.iter().flat_map(|at| in_line(at, lines))).collect();
     show_names(finding, &[]);
 }
 
 /// Keeps messages from hiding text that is a part of some names, or of that of the finding's object or template.
 /// Quoted lines still hide it, because a password can equal a name.
 pub(crate) fn show_names(finding: &mut Finding, names: &[&str]) {
-    let subject = finding.subject.as_deref();
+    let notes = finding.notes_mut();
+    let subject = notes.subject.as_deref();
     let is_in_name = |text: &mut String| names.iter().chain(&subject).any(|name| name.contains(&**text));
-    finding.free_text_in_lines.extend(finding.free_text.extract_if(.., is_in_name));
+    notes.free_text_in_lines.extend(notes.free_text.extract_if(.., is_in_name));
 }
 
 /// Returns what may be free text in the line of a location, and its words, which a message about the syntax may quote.
@@ -76,11 +78,11 @@ fn is_file_mode(path: &str) -> bool {
 
 /// A finding about a whole object is compared with all values. Its hint has one of them only if its message has it too.
 fn quoted_parts(finding: &Finding, free: &FreeText) -> Vec<String> {
-    if finding.quotes_no_value {
+    if finding.notes().quotes_no_value {
         return Vec::new();
     }
     let is_in_message = |part: &String| {
-        let mut hidden = finding.diagnostic.clone();
+        let mut hidden = finding.clone();
         hidden.hide(std::slice::from_ref(part));
         hidden.message != finding.message
     };
@@ -89,7 +91,7 @@ fn quoted_parts(finding: &Finding, free: &FreeText) -> Vec<String> {
 }
 
 /// Returns the forms in which a message or hint has a text: as it is, escaped, or cut before a `…`.
-pub(super) fn quotes(finding: &Diagnostic, text: &str) -> Vec<String> {
+pub(super) fn quotes(finding: &Finding, text: &str) -> Vec<String> {
     let escaped = [Value::from(text).to_string(), format!("{text:?}")];
     let forms = escaped.iter().map(|form| &form[1..form.len() - 1]).chain([text]);
     let mut found = Vec::new();

@@ -16,7 +16,7 @@ mod wrapper;
 #[cfg(test)]
 mod tests;
 
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 use rqchart_core::schema;
 use serde_json::json;
 
@@ -55,7 +55,7 @@ pub fn has_key(path: &str) -> bool {
 /// let values = values::file("values.yaml", b"replicaCuont: 3\n");
 /// assert_eq!(helm::convert(&values).unwrap_err()[0].hint.as_deref(), Some("did you mean \"replicaCount\"?"));
 /// ```
-pub fn convert<'a>(merged: &'a Merged<'_>) -> Result<Imported<'a>, Vec<Diagnostic>> {
+pub fn convert<'a>(merged: &'a Merged<'_>) -> Result<Imported<'a>, Vec<Finding>> {
     convert_for(merged, None)
 }
 
@@ -65,16 +65,19 @@ pub fn convert<'a>(merged: &'a Merged<'_>) -> Result<Imported<'a>, Vec<Diagnosti
 /// # Errors
 ///
 /// As for [`convert`].
-pub fn convert_for<'a>(merged: &'a Merged<'_>, release: Option<&str>) -> Result<Imported<'a>, Vec<Diagnostic>> {
+pub fn convert_for<'a>(merged: &'a Merged<'_>, release: Option<&str>) -> Result<Imported<'a>, Vec<Finding>> {
     convert_values(merged, release).map_err(|findings| {
         // The mistakes of another kind of file would only mislead.
         let other_shape = |text: &str| Shape::from_text(text).filter(|shape| !shape.is_for_helm());
         let other = merged.texts().find_map(|(name, text)| Some((name, other_shape(text)?.error())));
-        other.map_or(findings, |(name, it)| vec![Diagnostic { message: format!("{name}: {}", it.message), ..it }])
+        other.map_or(findings, |(name, mut finding)| {
+            finding.message.insert_str(0, &format!("{name}: "));
+            vec![finding]
+        })
     })
 }
 
-fn convert_values<'a>(merged: &'a Merged<'_>, release: Option<&str>) -> Result<Imported<'a>, Vec<Diagnostic>> {
+fn convert_values<'a>(merged: &'a Merged<'_>, release: Option<&str>) -> Result<Imported<'a>, Vec<Finding>> {
     let old = wrapper::unwrap(merged).map_err(|finding| {
         let mut findings = locate_all(vec![*finding], merged);
         // Such a line can be the start of a text with passwords.
@@ -97,11 +100,11 @@ fn convert_values<'a>(merged: &'a Merged<'_>, release: Option<&str>) -> Result<I
         merged,
         &draft::secret_pointers(&old.values).iter().map(|path| old.place(path)).collect::<Vec<_>>(),
     );
-    if findings.iter().any(Diagnostic::is_error) { Err(findings) } else { Ok(Imported(draft)) }
+    if findings.iter().any(Finding::is_error) { Err(findings) } else { Ok(Imported(draft)) }
 }
 
 /// Hides some values in the lines that findings quote.
-fn mask(findings: &mut [Diagnostic], merged: &Merged<'_>, pointers: &[String]) {
+fn mask(findings: &mut [Finding], merged: &Merged<'_>, pointers: &[String]) {
     let mask = merged.mask(pointers);
     findings
         .iter_mut()
@@ -110,7 +113,7 @@ fn mask(findings: &mut [Diagnostic], merged: &Merged<'_>, pointers: &[String]) {
 }
 
 /// Returns what the schema refuses in the new values, with the paths of the old ones.
-fn invalid_settings(draft: &Draft<'_>) -> Vec<Diagnostic> {
+fn invalid_settings(draft: &Draft<'_>) -> Vec<Finding> {
     let users = draft.secrets.iter().filter_map(|secret| match &secret.content {
         Content::Users(auth) => Some(json!({ "auth": auth })),
         Content::Texts(_) => None,
@@ -119,6 +122,9 @@ fn invalid_settings(draft: &Draft<'_>) -> Vec<Diagnostic> {
     let all = settings.map(|settings| settings.clone().into()).chain(users);
     let findings = all.filter_map(|values| schema::read(&values).err()).flatten();
     findings
-        .map(|finding| Diagnostic { path: draft::origin(&draft.origins, &finding.path), ..finding.into() })
+        .map(|finding| {
+            let path = draft::origin(&draft.origins, &finding.path);
+            finding.with_path(path)
+        })
         .collect()
 }

@@ -19,7 +19,7 @@ mod shorten;
 #[cfg(test)]
 mod tests;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Findings};
+use rqchart_core::diagnostic::{Code, Finding, Findings};
 use rqchart_core::manual::MANUAL;
 use rqchart_core::plan::is_rqlite_image;
 use serde_json::Value;
@@ -66,10 +66,10 @@ pub struct Imported {
 /// ```
 pub fn convert(objects: &[Manifest], release: Option<&str>) -> Result<Imported, Findings> {
     let error = |message: String, hint: &str| {
-        Findings::from(vec![Diagnostic::error(Code::InvalidValue, "", message).with_hint(hint)])
+        Findings::from(vec![Finding::error(Code::InvalidValue, "", message).with_hint(hint)])
     };
     if let Some(missing) = plan::missing_objects(objects).first() {
-        return Err(Findings::from(vec![Diagnostic::error(Code::DanglingReference, "", missing.to_string())]));
+        return Err(Findings::from(vec![Finding::error(Code::DanglingReference, "", missing.to_string())]));
     }
     let plain = plan::without_server(objects);
     let releases: Vec<_> = plain.iter().filter(|it| it.kind == "ConfigMap").filter_map(RenderedRelease::find).collect();
@@ -94,7 +94,7 @@ pub fn convert(objects: &[Manifest], release: Option<&str>) -> Result<Imported, 
 }
 
 /// Says what the objects are instead of a cluster.
-fn no_cluster(objects: &[Manifest]) -> Diagnostic {
+fn no_cluster(objects: &[Manifest]) -> Finding {
     if let Some(shape) = Shape::from_objects(objects).filter(|shape| !shape.is_for_manifests()) {
         return shape.error();
     }
@@ -102,7 +102,7 @@ fn no_cluster(objects: &[Manifest]) -> Diagnostic {
         let pod = PodView(object.pod_template().unwrap_or(&object.object));
         pod.containers().any(|container| is_rqlite_image(container.image()))
     };
-    let error = |message: String| Diagnostic::error(Code::InvalidValue, "", message);
+    let error = |message: String| Finding::error(Code::InvalidValue, "", message);
     match objects.iter().find(has_image) {
         Some(other) => error(format!(
             "{}/{} has rqlite's image, but no StatefulSet or Deployment starts a voter",

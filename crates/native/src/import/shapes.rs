@@ -1,6 +1,6 @@
 //! Recognizes what a file is, for the message of an import that can't read it.
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Finding};
 
 use crate::Manifest;
 
@@ -80,7 +80,7 @@ impl Shape {
     }
 
     /// Returns an error that says what the file is, and how to go on.
-    pub fn error(self) -> Diagnostic {
+    pub fn error(self) -> Finding {
         let (name, hint) = match self {
             Self::Helmfile => ("a helmfile", RUNNING),
             Self::Terraform => ("a Terraform file", RUNNING),
@@ -102,6 +102,6 @@ impl Shape {
             Self::OfficialValues => ("a values file of the official Helm chart", USE_HELM),
             Self::Values => ("a values file for rqchart", OWN),
         };
-        Diagnostic::error(Code::InvalidValue, "", format!("this is {name}")).with_hint(hint)
+        Finding::error(Code::InvalidValue, "", format!("this is {name}")).with_hint(hint)
     }
 }

@@ -1,6 +1,6 @@
 //! Finds the keys below `global` that other charts follow. This chart ignores them.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, dotted};
+use rqchart_core::diagnostic::{Code, Finding, dotted};
 use rqchart_core::rules::elsewhere::GLOBAL_VALUES;
 use rqchart_core::schema::Reference;
 use serde_json::Value;
@@ -27,8 +27,8 @@ pub(crate) fn check(values: &Value) -> Vec<Finding> {
             let lists = lists.filter(|list| values.pointer(list).and_then(Value::as_array).is_some_and(has_image));
             hint.extend(lists.map(|list| format!(", and the images in {}", dotted(list))));
         }
-        let warning = Diagnostic::warning(Code::UnusedValue, path, "this chart ignores global values");
-        (!names.is_empty()).then(|| Finding::from(warning.with_hint(hint)).with_rule(&GLOBAL_VALUES))
+        let warning = Finding::warning(Code::UnusedValue, path, "this chart ignores global values");
+        (!names.is_empty()).then(|| warning.with_hint(hint).with_rule(&GLOBAL_VALUES))
     };
     keys.filter_map(finding).collect()
 }

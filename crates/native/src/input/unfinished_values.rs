@@ -2,7 +2,7 @@
 
 use std::cell::LazyCell;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, is_within, pointer};
+use rqchart_core::diagnostic::{Code, Finding, is_within, pointer};
 use rqchart_core::rules::elsewhere::{ENCRYPTED_VALUES, HELM_TEMPLATE, SECRET_PLACEHOLDER};
 use rqchart_core::schema::Reference;
 use serde_json::Value;
@@ -96,25 +96,22 @@ fn is_template_at(path: &str, text: &str) -> bool {
 
 fn template(path: &str) -> Finding {
     let effect = if path.starts_with("/backup/") { ", and all releases with it back up to the same place" } else { "" };
-    let finding = Diagnostic::warning(Code::InvalidValue, path, format!("this template stays text{effect}"));
-    Finding::from(finding.with_hint("write the text itself, or give each release its own with --set"))
-        .with_rule(&HELM_TEMPLATE)
+    let finding = Finding::warning(Code::InvalidValue, path, format!("this template stays text{effect}"));
+    finding.with_hint("write the text itself, or give each release its own with --set").with_rule(&HELM_TEMPLATE)
 }
 
 fn encrypted(path: &str) -> Finding {
-    let finding = Diagnostic::error(Code::InvalidValue, path, "these values are still encrypted with SOPS");
-    Finding::from(finding.with_hint("decrypt them first: sops decrypt FILE | rqchart … -f -"))
-        .with_rule(&ENCRYPTED_VALUES)
+    let finding = Finding::error(Code::InvalidValue, path, "these values are still encrypted with SOPS");
+    finding.with_hint("decrypt them first: sops decrypt FILE | rqchart … -f -").with_rule(&ENCRYPTED_VALUES)
 }
 
 fn reference(path: &str) -> Finding {
-    let finding = Diagnostic::error(Code::InvalidValue, path, "this is a reference of vals, and not its value");
-    Finding::from(finding.with_hint("resolve it first: vals eval -f FILE | rqchart … -f -"))
-        .with_rule(&ENCRYPTED_VALUES)
+    let finding = Finding::error(Code::InvalidValue, path, "this is a reference of vals, and not its value");
+    finding.with_hint("resolve it first: vals eval -f FILE | rqchart … -f -").with_rule(&ENCRYPTED_VALUES)
 }
 
 fn placeholder(path: &str) -> Finding {
     let message = "this secret looks like a placeholder, but rqchart uses it as it is";
     let hint = "replace it before rqchart reads the values, or keep the secret in a Secret of your own";
-    Finding::from(Diagnostic::warning(Code::InvalidValue, path, message).with_hint(hint)).with_rule(&SECRET_PLACEHOLDER)
+    Finding::warning(Code::InvalidValue, path, message).with_hint(hint).with_rule(&SECRET_PLACEHOLDER)
 }

@@ -192,7 +192,7 @@ proptest! {
         prop_assume!(secrets::remove(&mut values.clone(), Reference::built_in()).is_empty());
         let text = open(&shared(&values).link).unwrap().text();
         let merged = merge(&[Layer::File { name: "f", text: text.as_bytes() }]);
-        prop_assert_eq!(merged.diagnostics(), &[]);
+        prop_assert_eq!(merged.findings(), &[]);
         prop_assert_eq!(schema::read_if_valid(merged.values()), schema::read_if_valid(&values));
     }
 
@@ -215,7 +215,8 @@ fn a_link_names_its_chart_and_has_none_of_its_free_text() {
         "mode": "a", "port": 8080, "ports": [1], "web": { "on": true, "dsn": "pear" }, "code": 4711, "apiToken": 1, "args": [1, "b"],
     });
     let values = serde_json::json!({ "replicas": 3, "custom": custom });
-    let shared = share_for(&shop, &Target::default(), &values).unwrap();
+    let sharing = Sharing { chart: Some(&shop), ..Sharing::default() };
+    let (shared, _) = sharing.share(&Target::default(), &values).unwrap();
     assert_eq!(shared.omitted, ["/custom/web/dsn", "/custom/code", "/custom/apiToken", "/custom/args"]);
     let link = mark_running(&shared.link);
     assert!(link.starts_with("v=1,running,c=shop@1.0.0+a,s="), "{link}");

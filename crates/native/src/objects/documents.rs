@@ -3,7 +3,7 @@
 //! Lines that begin with `---` separate documents. A document that begins with a brace can be a stream of JSON objects, such as
 //! `jq '.items[]'` writes it.
 
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 use serde_json::{Number, Value};
 
 use super::yaml;
@@ -26,12 +26,12 @@ pub(crate) struct Part<'t> {
 }
 
 /// Reads all values of a text. A document that can't be read is a finding, and doesn't hide those after it.
-pub(crate) fn read(text: &str) -> Vec<Result<Located, Box<Diagnostic>>> {
+pub(crate) fn read(text: &str) -> Vec<Result<Located, Box<Finding>>> {
     read_lazily(text).collect()
 }
 
 /// Reads as [`read`] does, but each document only when it is asked for.
-pub(super) fn read_lazily(text: &str) -> impl Iterator<Item = Result<Located, Box<Diagnostic>>> {
+pub(super) fn read_lazily(text: &str) -> impl Iterator<Item = Result<Located, Box<Finding>>> {
     let mut repeated = 0;
     parts(text).flat_map(move |Part { text, line, .. }| {
         let mut values = read_part(text, &mut repeated);
@@ -85,7 +85,7 @@ fn line_breaks(text: &str) -> usize {
     memchr::memchr_iter(b'\n', bytes).count() + lone_returns.count()
 }
 
-fn read_part(part: &str, repeated: &mut usize) -> Vec<Result<Located, Box<Diagnostic>>> {
+fn read_part(part: &str, repeated: &mut usize) -> Vec<Result<Located, Box<Finding>>> {
     if part.trim_start().starts_with('{') {
         let mut values = Vec::new();
         let error = read_json(part, &mut values);
@@ -99,7 +99,7 @@ fn read_part(part: &str, repeated: &mut usize) -> Vec<Result<Located, Box<Diagno
 }
 
 /// Adds the objects of a JSON stream, up to the first error.
-fn read_json(part: &str, values: &mut Vec<Result<Located, Box<Diagnostic>>>) -> Option<Box<Diagnostic>> {
+fn read_json(part: &str, values: &mut Vec<Result<Located, Box<Finding>>>) -> Option<Box<Finding>> {
     let mut stream = serde_json::Deserializer::from_str(part).into_iter::<Value>();
     let (mut line, mut counted) = (1, 0);
     loop {

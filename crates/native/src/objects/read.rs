@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, MAX_FINDINGS, dotted};
+use rqchart_core::diagnostic::{Code, Finding, MAX_FINDINGS, dotted};
 use serde_json::Value;
 
 use super::{Manifest, documents, release_namespace, text};
@@ -19,7 +19,7 @@ use crate::{Document, values};
 /// # Errors
 ///
 /// A finding for each document that is not YAML, or not an object with `apiVersion`, `kind` and `metadata.name`.
-pub fn parse(documents: &[Document]) -> Result<Vec<Manifest>, Vec<Diagnostic>> {
+pub fn parse(documents: &[Document]) -> Result<Vec<Manifest>, Vec<Finding>> {
     let mut findings = Vec::new();
     let mut manifests = Vec::new();
     for document in documents {
@@ -27,7 +27,7 @@ pub fn parse(documents: &[Document]) -> Result<Vec<Manifest>, Vec<Diagnostic>> {
             Ok(manifest) => manifests.push(manifest),
             Err(reason) => {
                 let message = format!("{}: {reason}", document.template);
-                findings.push(Diagnostic::error(Code::InvalidManifest, document.path.clone(), message));
+                findings.push(Finding::error(Code::InvalidManifest, document.path.clone(), message));
             }
         }
     }
@@ -36,7 +36,7 @@ pub fn parse(documents: &[Document]) -> Result<Vec<Manifest>, Vec<Diagnostic>> {
 
 fn parse_document(document: &Document) -> Result<Manifest, String> {
     let read = values::document(&document.template, &document.text);
-    if let Some(finding) = read.diagnostics().first() {
+    if let Some(finding) = read.findings().first() {
         let line = finding.location.as_ref().map_or(0, |location| location.line);
         return Err(format!("line {line}: {}", finding.message));
     }
@@ -61,7 +61,7 @@ fn parse_document(document: &Document) -> Result<Manifest, String> {
 /// let manifests = rqchart::objects::parse_text("objects.yaml", text).unwrap();
 /// assert_eq!((manifests.len(), manifests[1].kind.as_str()), (2, "Secret"));
 /// ```
-pub fn parse_text(name: &str, text: &str) -> Result<Vec<Manifest>, Vec<Diagnostic>> {
+pub fn parse_text(name: &str, text: &str) -> Result<Vec<Manifest>, Vec<Finding>> {
     parse_files([(name, text)])
 }
 
@@ -70,14 +70,14 @@ pub fn parse_text(name: &str, text: &str) -> Result<Vec<Manifest>, Vec<Diagnosti
 /// # Errors
 ///
 /// Those of [`parse_text`]. An object that two of the texts contain is one, too.
-pub fn parse_files<'t>(files: impl IntoIterator<Item = (&'t str, &'t str)>) -> Result<Vec<Manifest>, Vec<Diagnostic>> {
+pub fn parse_files<'t>(files: impl IntoIterator<Item = (&'t str, &'t str)>) -> Result<Vec<Manifest>, Vec<Finding>> {
     read_files(files).map(|(manifests, _)| manifests)
 }
 
 /// Parses several texts as [`parse_files`] does, and also returns the first line of each object.
 pub(crate) fn read_files<'t>(
     files: impl IntoIterator<Item = (&'t str, &'t str)>,
-) -> Result<(Vec<Manifest>, Vec<usize>), Vec<Diagnostic>> {
+) -> Result<(Vec<Manifest>, Vec<usize>), Vec<Finding>> {
     let (mut manifests, mut lines, mut findings) = (Vec::new(), Vec::new(), Vec::new());
     for (name, text) in files {
         let file = ManifestFile::new(name, text);
@@ -110,7 +110,7 @@ pub(crate) fn read_files<'t>(
 }
 
 /// Returns a finding for each object that is there twice. `lines` are the first lines of the objects.
-fn duplicates(manifests: &[Manifest], lines: &[usize]) -> Vec<Diagnostic> {
+fn duplicates(manifests: &[Manifest], lines: &[usize]) -> Vec<Finding> {
     let namespace = release_namespace(manifests);
     let mut first_places = HashMap::new();
     let located = manifests.iter().zip(lines);
@@ -125,7 +125,7 @@ fn duplicates(manifests: &[Manifest], lines: &[usize]) -> Vec<Diagnostic> {
         };
         let Manifest { template, kind, name, .. } = manifest;
         let message = format!("{kind}/{name} is in {file}, line {first_line}, and again in {template}, line {line}");
-        Some(Diagnostic::error(Code::InvalidManifest, "", message).with_hint("remove one of them"))
+        Some(Finding::error(Code::InvalidManifest, "", message).with_hint("remove one of them"))
     });
     findings.collect()
 }
@@ -268,7 +268,7 @@ mod tests {
     #[test]
     fn every_mistake_in_a_text_is_located() {
         let findings = parse_text("t.yaml", "kind: A\n---\na: ]\n---\n- a\n").unwrap_err();
-        let found = |finding: &Diagnostic| {
+        let found = |finding: &Finding| {
             let location = finding.location.as_ref().unwrap();
             (location.source.clone(), location.line, finding.message.clone())
         };

@@ -6,7 +6,7 @@
 use std::collections::HashMap;
 
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 use rqchart_yaml::scanner;
 use saphyr_parser::{Event, ScalarStyle, Tag};
 use serde_json::{Map, Value};
@@ -21,7 +21,7 @@ const MAX_REPEATED: usize = 1_000_000;
 /// Reads a text with one document. Returns its value and its first line, or `None` if it contains nothing but comments.
 ///
 /// `repeated` counts the values that the aliases of all documents of a file have repeated.
-pub(super) fn read(text: &str, repeated: &mut usize) -> Result<Option<(Value, usize)>, Box<Diagnostic>> {
+pub(super) fn read(text: &str, repeated: &mut usize) -> Result<Option<(Value, usize)>, Box<Finding>> {
     yaml_text::check_brackets(text)?;
     let mut builder = Builder::new(repeated);
     build(&mut builder, text, |_| false)?;
@@ -29,7 +29,7 @@ pub(super) fn read(text: &str, repeated: &mut usize) -> Result<Option<(Value, us
 }
 
 /// Returns whether a document is a mapping with one of these keys; `None` if it is empty. Stops reading at the first such key.
-pub(super) fn has_key(text: &str, keys: &[&str], repeated: &mut usize) -> Result<Option<bool>, Box<Diagnostic>> {
+pub(super) fn has_key(text: &str, keys: &[&str], repeated: &mut usize) -> Result<Option<bool>, Box<Finding>> {
     if yaml_text::check_brackets(text).is_err() {
         return Ok(Some(true)); // too large for values, but it may be the JSON of a whole cluster
     }
@@ -39,7 +39,7 @@ pub(super) fn has_key(text: &str, keys: &[&str], repeated: &mut usize) -> Result
 }
 
 /// Reads a text until `is_enough`, and returns whether it was.
-fn build(builder: &mut Builder, text: &str, is_enough: impl Fn(&Builder) -> bool) -> Result<bool, Box<Diagnostic>> {
+fn build(builder: &mut Builder, text: &str, is_enough: impl Fn(&Builder) -> bool) -> Result<bool, Box<Finding>> {
     for event in scanner::events(text) {
         let (event, span) = event.map_err(|error| yaml_text::syntax_finding(text, &error))?;
         let line = span.start.line();
@@ -240,7 +240,7 @@ mod tests {
 
     use super::*;
 
-    fn read(text: &str) -> Result<Option<(Value, usize)>, Box<Diagnostic>> {
+    fn read(text: &str) -> Result<Option<(Value, usize)>, Box<Finding>> {
         super::read(text, &mut 0)
     }
 

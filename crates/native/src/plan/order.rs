@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::HashSet;
 
-use rqchart_core::plan::{Plan, PlanVerdict, Source, Sources, State, Step, plan_with};
+use rqchart_core::plan::{self, Context, Plan, PlanVerdict, Source, Sources, State, Step};
 
 use super::judge::Judgement;
 use super::judge::releases::ReleaseChange;
@@ -12,17 +12,18 @@ use crate::Manifest;
 /// `sources` says how the new objects of a release are applied.
 pub(super) fn run(judgement: Judgement<'_>, sources: impl Fn(&[&Manifest]) -> Sources) -> Plan {
     let (releases, objects) = match judgement {
-        Judgement::One(it) => return plan_with(&it.old, &it.new, it.changes, &sources(&it.applied), &it.context),
+        Judgement::One(it) => return plan::plan(&it.old, &it.new, it.changes, &sources(&it.applied), &it.context),
         Judgement::Many(releases, objects) => (releases, objects),
     };
-    let mut plan = rqchart_core::plan::plan(&State::default(), &State::default(), Vec::new(), &Sources::default());
+    let mut plan =
+        plan::plan(&State::default(), &State::default(), Vec::new(), &Sources::default(), &Context::default());
     let mut consequences = Vec::new();
     // What the steps of the releases so far apply.
     let (mut applied_files, mut is_all_applied) = (HashSet::new(), false);
     let mut is_applied_early = false;
     for ReleaseChange { name: ((namespace, label), voters), old, new, changes, applied, context } in releases {
         let sources = sources(&applied);
-        let mut part = plan_with(&old, &new, changes, &sources, &context);
+        let mut part = plan::plan(&old, &new, changes, &sources, &context);
         let files = applied.iter().map(|object| object.template.as_str());
         is_applied_early |= part.verdict > PlanVerdict::Safe
             && files.clone().any(|file| is_all_applied || applied_files.contains(file));

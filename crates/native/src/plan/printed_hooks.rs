@@ -50,7 +50,8 @@ pub(super) fn plan(change: ApplicationChange<'_>, old_hooks: &[Manifest], planne
             change.plan_application(&held, &mut steps, &planner);
         }
         let has_hook_steps = steps.add_to(&mut plan) > 0;
-        let applies_files = |action: &Action| matches!(action, Action::Apply { manifests, .. } if !matches!(manifests.source, Source::Rendered(_)));
+        let applies_files =
+            |action: &Action| matches!(action, Action::Apply { manifests, .. } if manifests.source.command().is_none());
         let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
         if has_hook_steps || hooks.iter().any(|hook| Hook(hook).runs()) && actions.any(applies_files) {
             plan.leave_out(&hooks.iter().map(Manifest::reference).collect::<Vec<_>>());
@@ -62,9 +63,11 @@ pub(super) fn plan(change: ApplicationChange<'_>, old_hooks: &[Manifest], planne
 }
 
 fn without_hooks(Sources { old, new }: Sources) -> Sources {
-    let [old, new] = [old, new].map(|source| match source {
-        Source::Rendered(command) => Source::Rendered(format!("{command} --no-hooks")),
-        other => other,
+    let [old, new] = [old, new].map(|mut source| {
+        if let Source::Rqchart(words) | Source::Helm(words) | Source::Rendered(words) = &mut source {
+            words.push_str(if words.is_empty() { "--no-hooks" } else { " --no-hooks" });
+        }
+        source
     });
     Sources { old, new }
 }

@@ -1,4 +1,4 @@
-use rqchart_core::plan::{Fate, FieldChange, Kind, ObjectChange, SetRole, Source, Strategy, Verdict};
+use rqchart_core::plan::{ConsequenceKind, Fate, FieldChange, ObjectChange, PlanVerdict, SetRole, Source, Strategy};
 use rqchart_core::release::KubeVersion;
 use serde_json::{Value, json};
 
@@ -232,7 +232,7 @@ fn changes_that_kubernetes_refuses_are_marked() {
 #[test]
 fn what_kubernetes_refuses_depends_on_its_version() {
     let set = |limit: u32| object("StatefulSet", &format!("spec: {{revisionHistoryLimit: {limit}}}"));
-    for (version, verdict) in [("1.32", Verdict::NeedsSteps), ("1.33", Verdict::Safe)] {
+    for (version, verdict) in [("1.32", PlanVerdict::NeedsSteps), ("1.33", PlanVerdict::Safe)] {
         let version = KubeVersion::parse(version).unwrap();
         let plan = plan_for(&set(1), &set(2), version, |_| Sources::default());
         assert_eq!(plan.verdict, verdict, "{version:?}");
@@ -453,7 +453,7 @@ fn objects_without_a_namespace_are_in_that_of_the_other_side() {
 fn commands_quote_names_for_the_shell() {
     let old = read("apiVersion: v1\nkind: Service\nmetadata: {name: 'a; b', namespace: '$(c)'}\n");
     let plan = plan(&old, &[], &Sources::default());
-    assert_eq!(plan.consequences[0].id, Kind::ServiceGone);
+    assert_eq!(plan.consequences[0].id, ConsequenceKind::ServiceGone);
     assert!(plan.steps.last().unwrap().commands[0].starts_with("kubectl delete -n '$(c)' 'service/a; b' --"));
 }
 
@@ -469,7 +469,7 @@ fn each_of_several_releases_gets_a_plan_of_its_own() {
     };
     let plan = plan_for(&releases(&three, &three), &releases(&three, &one), KubeVersion::DEFAULT, sources);
     let single = plan_for(&rendered_in("c", &three), &rendered_in("c", &one), KubeVersion::DEFAULT, sources);
-    assert_eq!((plan.verdict, plan.verdict), (Verdict::Dangerous, single.verdict));
+    assert_eq!((plan.verdict, plan.verdict), (PlanVerdict::Dangerous, single.verdict));
     assert_eq!((&plan.objects, &plan.restarts), (&single.objects, &single.restarts));
     assert_eq!(plan.consequences[0].message, format!("rqdb in c: {}", single.consequences[0].message));
     let commands = |plan: &Plan| plan.steps.iter().flat_map(|step| step.commands.clone()).collect::<Vec<_>>();
@@ -477,7 +477,7 @@ fn each_of_several_releases_gets_a_plan_of_its_own() {
     assert!(commands(&plan).contains(&"kubectl apply -f c".to_owned()));
     // One more release is no other cluster.
     let plan = plan_for(&rendered_in("a", &three), &releases(&three, &three), KubeVersion::DEFAULT, sources);
-    assert_eq!(plan.verdict, Verdict::Safe, "{:?}", plan.consequences);
+    assert_eq!(plan.verdict, PlanVerdict::Safe, "{:?}", plan.consequences);
 }
 
 #[test]
@@ -495,7 +495,7 @@ fn a_release_that_kustomize_has_renamed_is_recognized() {
     let roles: Vec<_> = state(&three).sets.into_iter().map(|set| (set.name, set.role, set.prunes)).collect();
     assert!(roles.contains(&("eu-rqdb-2".to_owned(), SetRole::Voters { max_voters: 5 }, true)), "{roles:?}");
     assert!(roles.contains(&("eu-rqdb-readers-2".to_owned(), SetRole::Readers, false)), "{roles:?}");
-    assert_eq!(plan(&three, &one, &Sources::default()).verdict, Verdict::Dangerous);
+    assert_eq!(plan(&three, &one, &Sources::default()).verdict, PlanVerdict::Dangerous);
 }
 
 /// The official chart's pods have no scripts of ours, and their certificates are elsewhere.
@@ -510,7 +510,7 @@ fn the_rows_of_the_official_chart_are_copied_into_another_release() {
     };
     let commands = |old: &[Manifest]| {
         let plan = plan(old, &rendered(&json!({})), &Sources::default());
-        assert_eq!((plan.verdict, plan.consequences[0].id), (Verdict::Dangerous, Kind::UnknownCluster));
+        assert_eq!((plan.verdict, plan.consequences[0].id), (PlanVerdict::Dangerous, ConsequenceKind::UnknownCluster));
         plan.steps.iter().flat_map(|step| step.commands.clone()).collect::<Vec<_>>().join("\n")
     };
     let plain = commands(&old("old-rqlite", "-fk"));

@@ -29,7 +29,6 @@ use crate::objects::Manifest;
 use checker::{Checker, ObjectFinding};
 use outside::{ExternalNames, Outside};
 
-pub use crate::compat::check;
 pub(crate) use application::application_findings;
 pub use finished::{Finished, check_files};
 pub(crate) use finished::{MaskedFinding, check_objects};

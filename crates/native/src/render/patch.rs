@@ -9,7 +9,8 @@ mod operations;
 
 use std::collections::HashMap;
 
-use rqchart_core::diagnostic::{Code, Correction, Diagnostic, Finding, closest};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Correction, Finding, closest};
 use rqchart_core::settings::Patch;
 use rqchart_core::topology::Topology;
 use rqchart_yaml::writer;
@@ -28,7 +29,7 @@ struct PatchError {
 pub(crate) fn apply(documents: &mut [Document], topology: &Topology) -> Vec<Finding> {
     let mut manifests = match objects::parse(documents) {
         Ok(manifests) => manifests,
-        Err(findings) => return findings.into_iter().map(Finding::from).collect(),
+        Err(findings) => return findings,
     };
     let findings = if apply_all(&mut manifests, topology) { Vec::new() } else { apply_each(&mut manifests, topology) };
     for (manifest, document) in manifests.iter().zip(documents).filter(|(manifest, _)| !manifest.path.is_empty()) {
@@ -93,8 +94,8 @@ fn apply_each(manifests: &mut [Manifest], topology: &Topology) -> Vec<Finding> {
                     manifest.path.clone_from(&patch_path);
                 }
                 Err(PatchError { path, message }) => {
-                    let error = Diagnostic::error(Code::PatchFailed, format!("{patch_path}{path}"), message);
-                    findings.push(Finding::from(error).about(&manifest.kind, &manifest.name));
+                    let error = Finding::error(Code::PatchFailed, format!("{patch_path}{path}"), message);
+                    findings.push(error.about(&manifest.kind, &manifest.name));
                 }
             }
         }
@@ -135,7 +136,7 @@ fn missing_target(patch: &Patch, manifests: &[Manifest], patch_path: &str) -> Fi
         }
     };
     possible.dedup();
-    let finding = Finding::from(Diagnostic::error(Code::PatchTarget, format!("{patch_path}/{key}"), message));
+    let finding = Finding::error(Code::PatchTarget, format!("{patch_path}/{key}"), message);
     let hint = match closest(wrong, possible.iter().copied()) {
         Some(similar) => return finding.with_correction(Correction::Value(similar.into())),
         None if possible.len() > MAX_NAMES => {

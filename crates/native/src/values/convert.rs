@@ -1,7 +1,7 @@
 //! Conversions into [`Merged`], for callers with a single source of values.
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
-use rqchart_core::settings::latest::Values;
+use rqchart_core::diagnostic::{Code, Finding};
+use rqchart_core::settings::Values;
 use serde_json::Value;
 
 use super::node::MAX_DEPTH;
@@ -41,7 +41,7 @@ impl From<Value> for Merged<'_> {
             return Self { values, ..none };
         }
         let message = format!("the values are nested more than {MAX_DEPTH} levels deep");
-        Self { diagnostics: vec![Diagnostic::error(Code::YamlLimit, "", message)], ..none }
+        Self { findings: vec![Finding::error(Code::YamlLimit, "", message)], ..none }
     }
 }
 

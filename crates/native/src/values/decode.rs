@@ -1,6 +1,6 @@
 //! Bytes of a values file → text.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Location};
+use rqchart_core::diagnostic::{Code, Finding, Location};
 
 use super::source::{Source, SourceSpan, saturating_u32};
 
@@ -17,7 +17,7 @@ fn strip_mark(bytes: &[u8]) -> &[u8] {
 }
 
 /// Returns the finding about a file that isn't UTF-8, located at its first invalid byte.
-pub(super) fn invalid_utf8(name: &str, bytes: &[u8]) -> Diagnostic {
+pub(super) fn invalid_utf8(name: &str, bytes: &[u8]) -> Finding {
     let bytes = strip_mark(bytes);
     let valid = std::str::from_utf8(bytes).map_or_else(|error| error.valid_up_to(), str::len);
     let (before, rest) = bytes.split_at(valid);
@@ -36,7 +36,7 @@ pub(super) fn invalid_utf8(name: &str, bytes: &[u8]) -> Diagnostic {
     } else {
         ("the file is not UTF-8 text", "save it as UTF-8")
     };
-    Diagnostic::error(Code::InvalidUtf8, "", message).with_hint(hint).with_location(location)
+    Finding::error(Code::InvalidUtf8, "", message).with_hint(hint).with_location(location)
 }
 
 #[cfg(test)]

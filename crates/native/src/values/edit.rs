@@ -101,7 +101,7 @@ pub fn edit_then<R>(
     let (mark, bare) = split_mark(text);
     let keys = keys(path);
     let before = read(name, bare)?;
-    let (old, finding_count) = (before.values(), before.diagnostics().len());
+    let (old, finding_count) = (before.values(), before.findings().len());
     let expected = expected_values(old, &keys, value)?;
     if expected == *old {
         return Ok(then(text, &before));
@@ -149,7 +149,7 @@ pub(super) fn split_mark(text: &str) -> (&str, &str) {
 fn read<'t>(name: &str, text: &'t str) -> Result<Merged<'t>, Refusal> {
     let merged = file(name, text.as_bytes());
     let unreadable = [Code::YamlSyntax, Code::YamlLimit, Code::NotAMapping, Code::InvalidUtf8];
-    if let Some(finding) = merged.diagnostics().iter().find(|finding| unreadable.contains(&finding.code)) {
+    if let Some(finding) = merged.findings().iter().find(|finding| unreadable.contains(&finding.code)) {
         let line = finding.location.as_ref().map_or(1, |location| location.line);
         return Err(Refusal::new(format!("the text cannot be read: line {line}: {}", finding.message)));
     }
@@ -158,7 +158,7 @@ fn read<'t>(name: &str, text: &'t str) -> Result<Merged<'t>, Refusal> {
 
 /// Reads an edited text. `None` if its values aren't the expected ones, or it has more findings than before.
 fn read_expected<'t>(name: &str, text: &'t str, expected: &Value, finding_count: usize) -> Option<Merged<'t>> {
-    let is_expected = |merged: &Merged<'_>| merged.values() == expected && merged.diagnostics().len() <= finding_count;
+    let is_expected = |merged: &Merged<'_>| merged.values() == expected && merged.findings().len() <= finding_count;
     read(name, text).ok().filter(is_expected)
 }
 

@@ -1,15 +1,14 @@
 //! Findings of the readers, each with the span of text that it is about.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, MAX_FINDINGS};
+use rqchart_core::diagnostic::{Code, Finding, MAX_FINDINGS};
 
 use super::node::MAX_NODES;
 use super::source::{Source, SourceSpan, locate};
 
 /// Returns the finding that stands for those beyond [`MAX_FINDINGS`].
-pub(crate) fn too_many_findings() -> Diagnostic {
+pub(crate) fn too_many_findings() -> Finding {
     let message = format!("there are more than {MAX_FINDINGS} findings, and the others aren't shown");
-    Diagnostic::error(Code::YamlLimit, "", message)
-        .with_hint("correct these first, or check that this is the right file")
+    Finding::error(Code::YamlLimit, "", message).with_hint("correct these first, or check that this is the right file")
 }
 
 /// Returns the error about a file with too many values.
@@ -22,56 +21,56 @@ pub(super) fn too_many_values(pointer: &str, span: SourceSpan) -> ParseError {
 #[derive(Debug)]
 pub(super) struct ParseError {
     // Boxed to keep every `Result` of the readers small.
-    diagnostic: Box<Diagnostic>,
+    finding: Box<Finding>,
     span: SourceSpan,
 }
 
 impl ParseError {
     pub(super) fn new(code: Code, pointer: &str, message: impl Into<String>, span: SourceSpan) -> Self {
-        Self { diagnostic: Box::new(Diagnostic::error(code, pointer, message)), span }
+        Self { finding: Box::new(Finding::error(code, pointer, message)), span }
     }
 
     pub(super) fn with_hint(mut self, hint: impl Into<String>) -> Self {
-        self.diagnostic.hint = Some(hint.into());
+        self.finding.hint = Some(hint.into());
         self
     }
 
     /// Returns the finding with its location in a source.
-    pub(super) fn locate(self, source: &Source<'_>) -> Box<Diagnostic> {
-        let mut diagnostic = self.diagnostic;
-        diagnostic.location = Some(source.location(self.span));
-        diagnostic
+    pub(super) fn locate(self, source: &Source<'_>) -> Box<Finding> {
+        let mut finding = self.finding;
+        finding.location = Some(source.location(self.span));
+        finding
     }
 }
 
-/// Collects findings. They get their [`Location`](rqchart_core::diagnostic::Location) at the end, by [`Findings::locate`].
+/// Collects findings. They get their [`Location`](rqchart_core::diagnostic::Location) at the end, by [`Collector::locate`].
 #[derive(Debug, Default)]
-pub(super) struct Findings(Vec<(Diagnostic, Option<SourceSpan>)>);
+pub(super) struct Collector(Vec<(Finding, Option<SourceSpan>)>);
 
-impl Findings {
-    pub(super) fn add(&mut self, diagnostic: Diagnostic, span: SourceSpan) {
+impl Collector {
+    pub(super) fn add(&mut self, finding: Finding, span: SourceSpan) {
         match self.0.len() {
-            ..MAX_FINDINGS => self.0.push((diagnostic, Some(span))),
+            ..MAX_FINDINGS => self.0.push((finding, Some(span))),
             MAX_FINDINGS => self.0.push((too_many_findings(), None)),
             _ => {}
         }
     }
 
     pub(super) fn add_error(&mut self, error: ParseError) {
-        self.add(*error.diagnostic, error.span);
+        self.add(*error.finding, error.span);
     }
 
-    pub(super) fn add_located(&mut self, diagnostic: Diagnostic) {
-        self.0.push((diagnostic, None));
+    pub(super) fn add_located(&mut self, finding: Finding) {
+        self.0.push((finding, None));
     }
 
     /// Returns all findings, each with its location.
-    pub(super) fn locate(self, sources: &[Source<'_>]) -> Vec<Diagnostic> {
-        let locate =
-            |(diagnostic, span): (Diagnostic, Option<SourceSpan>)| match span.and_then(|span| locate(sources, span)) {
-                Some(location) => diagnostic.with_location(location),
-                None => diagnostic,
-            };
+    pub(super) fn locate(self, sources: &[Source<'_>]) -> Vec<Finding> {
+        let locate = |(finding, span): (Finding, Option<SourceSpan>)| match span.and_then(|span| locate(sources, span))
+        {
+            Some(location) => finding.with_location(location),
+            None => finding,
+        };
         self.0.into_iter().map(locate).collect()
     }
 }

@@ -1,11 +1,11 @@
 //! JSON text → values with their spans, for `--set-json`.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, pointer};
+use rqchart_core::diagnostic::{Code, Finding, pointer};
 use serde::de::IgnoredAny;
 use serde_json::{Deserializer, Value};
 
 use super::cursor::Cursor;
-use super::findings::{Findings, ParseError, too_many_values};
+use super::findings::{Collector, ParseError, too_many_values};
 use super::node::{MAX_DEPTH, MAX_NODES, Mapping, Node, NodeKind};
 use super::scalar;
 use super::source::SourceSpan;
@@ -17,7 +17,7 @@ pub(super) fn is_valid(text: &str) -> bool {
 }
 
 /// Reads one JSON value, and leaves the cursor after it. `pointer` says where the value belongs.
-pub(super) fn read(cursor: &mut Cursor<'_>, findings: &mut Findings, pointer: String) -> Result<Node, ParseError> {
+pub(super) fn read(cursor: &mut Cursor<'_>, findings: &mut Collector, pointer: String) -> Result<Node, ParseError> {
     // First a full parser checks the syntax, then `Reader` finds the spans.
     let mut values = Deserializer::from_str(cursor.rest()).into_iter::<IgnoredAny>();
     let message = match values.next() {
@@ -36,7 +36,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>, findings: &mut Findings, pointer: St
 /// Reads text that is known to be valid JSON.
 struct Reader<'c, 'a> {
     cursor: &'c mut Cursor<'a>,
-    findings: &'c mut Findings,
+    findings: &'c mut Collector,
     pointer: String,
     depth: usize,
     node_count: usize,
@@ -79,7 +79,7 @@ impl Reader<'_, '_> {
             self.pointer = pointer(&self.pointer, &key);
             if mapping.get(&key).is_some() {
                 let finding =
-                    Diagnostic::error(Code::DuplicateKey, &*self.pointer, format!("`{}` is set twice", abridge(&key)));
+                    Finding::error(Code::DuplicateKey, &*self.pointer, format!("`{}` is set twice", abridge(&key)));
                 self.findings.add(finding.with_hint("remove one of them"), span);
             }
             self.cursor.skip_whitespace();
@@ -150,7 +150,7 @@ impl Reader<'_, '_> {
             number => scalar::integer(number),
         };
         if value.is_none() {
-            self.findings.add(Diagnostic { path: self.pointer.clone(), ..scalar::too_large(text) }, span);
+            self.findings.add(scalar::too_large(text).with_path(&self.pointer), span);
         }
         Node::scalar(value.unwrap_or_default(), span)
     }

@@ -3,10 +3,10 @@
 //! In: documents and assignments, the ones that win last. Out: one mapping in which every value knows its span and the
 //! spans of the values that it replaced.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, pointer};
+use rqchart_core::diagnostic::{Code, Finding, pointer};
 use serde_json::Value;
 
-use super::findings::Findings;
+use super::findings::Collector;
 use super::node::{Mapping, Node, NodeKind};
 use super::set::{Assignment, PathKey, PathPart, path_pointer};
 use super::source::{Source, SourceSpan};
@@ -17,7 +17,7 @@ const MAX_GAPS: usize = 65_536;
 /// The values merged so far.
 pub(super) struct Merger<'m, 'a> {
     pub sources: &'m [Source<'a>],
-    pub findings: &'m mut Findings,
+    pub findings: &'m mut Collector,
     pub root: Node,
     /// The JSON pointer of each mapping of the first layer that a null has removed, and the span of that null.
     pub removed: Vec<(String, SourceSpan)>,
@@ -25,7 +25,7 @@ pub(super) struct Merger<'m, 'a> {
 }
 
 impl<'m, 'a> Merger<'m, 'a> {
-    pub(super) fn new(sources: &'m [Source<'a>], findings: &'m mut Findings) -> Self {
+    pub(super) fn new(sources: &'m [Source<'a>], findings: &'m mut Collector) -> Self {
         // The empty root is in no source. The first document gives it a span.
         let span = SourceSpan { source: u32::MAX, line: 1, column: 1, length: 1 };
         Self {
@@ -90,7 +90,7 @@ impl<'m, 'a> Merger<'m, 'a> {
     fn report_clash(&mut self, old: &Node, new: &Node, path: &str) {
         let origin = self.describe(old.span);
         let message = format!("{} would replace {} from {origin}", new.type_name(), old.type_name());
-        let finding = Diagnostic::error(Code::ScalarOverMap, path, message);
+        let finding = Finding::error(Code::ScalarOverMap, path, message);
         self.findings.add(finding.with_hint("change one of them, or set it to null in a layer between them"), new.span);
     }
 
@@ -162,14 +162,14 @@ impl<'m, 'a> Merger<'m, 'a> {
             self.report_clash(node, &new, &path);
         } else {
             let message = format!("the value is {} from {}, not a list", node.type_name(), self.describe(node.span));
-            let finding = Diagnostic::error(Code::ListReplaced, path, message);
+            let finding = Finding::error(Code::ListReplaced, path, message);
             self.findings.add(finding.with_hint("set the whole list, such as list={a,b}"), span);
         }
         None
     }
 
     fn report_gap(&mut self, path: String, message: &str, hint: &str, span: SourceSpan) {
-        self.findings.add(Diagnostic::error(Code::ListReplaced, path, message).with_hint(hint), span);
+        self.findings.add(Finding::error(Code::ListReplaced, path, message).with_hint(hint), span);
     }
 
     /// Reports the list elements that nothing has set: one finding for each index that left them out.

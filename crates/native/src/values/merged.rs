@@ -1,6 +1,6 @@
 //! The result of merging: values that can be located in their sources.
 
-use rqchart_core::diagnostic::{Diagnostic, Location};
+use rqchart_core::diagnostic::{Finding, Location};
 use serde_json::Value;
 
 use super::mask::SecretMask;
@@ -11,7 +11,7 @@ use super::source::{Source, SourceSpan, locate};
 #[derive(Debug, Clone)]
 pub struct Merged<'a> {
     pub(super) values: Value,
-    pub(super) diagnostics: Vec<Diagnostic>,
+    pub(super) findings: Vec<Finding>,
     /// The spans of the values. The values themselves were moved out of it.
     pub(super) root: Node,
     pub(super) removed: Vec<(String, SourceSpan)>,
@@ -32,8 +32,8 @@ impl Merged<'_> {
     }
 
     pub(crate) fn into_owned(self) -> Merged<'static> {
-        let Self { values, diagnostics, root, removed, sources } = self;
-        Merged { values, diagnostics, root, removed, sources: sources.into_iter().map(Source::into_owned).collect() }
+        let Self { values, findings, root, removed, sources } = self;
+        Merged { values, findings, root, removed, sources: sources.into_iter().map(Source::into_owned).collect() }
     }
 
     /// Returns the name and the text of each layer.
@@ -42,8 +42,8 @@ impl Merged<'_> {
     }
 
     /// Returns the findings about the text, in the order of the layers.
-    pub fn diagnostics(&self) -> &[Diagnostic] {
-        &self.diagnostics
+    pub fn findings(&self) -> &[Finding] {
+        &self.findings
     }
 
     /// Returns where the value at a JSON pointer was written.

@@ -8,7 +8,7 @@
 
 mod yaml11;
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Finding};
 use serde_json::Value;
 
 use super::text::abridge;
@@ -18,7 +18,7 @@ pub(super) use yaml11::read_as_kubectl;
 /// Reads a plain scalar. The finding, if any, has no path yet.
 ///
 /// A number that JSON cannot hold is read as null, and has a finding.
-pub(super) fn read(text: &str) -> (Value, Option<Diagnostic>) {
+pub(super) fn read(text: &str) -> (Value, Option<Finding>) {
     if is_certainly_text(text) {
         return (Value::from(text), None);
     }
@@ -38,7 +38,7 @@ fn is_certainly_text(text: &str) -> bool {
 
 /// Reads a scalar by the core schema of YAML 1.2.
 #[expect(clippy::result_large_err, reason = "it is rare, and passed on at once")]
-fn core_schema(text: &str) -> Result<Value, Diagnostic> {
+fn core_schema(text: &str) -> Result<Value, Finding> {
     match text {
         "" | "~" | "null" | "Null" | "NULL" => return Ok(Value::Null),
         "true" | "True" | "TRUE" => return Ok(Value::Bool(true)),
@@ -77,13 +77,13 @@ pub(super) fn float(text: &str) -> Option<Value> {
 }
 
 /// Returns the finding about a number that JSON cannot hold.
-pub(super) fn too_large(text: &str) -> Diagnostic {
+pub(super) fn too_large(text: &str) -> Finding {
     invalid_number(text, "is larger than a 64-bit number")
 }
 
-fn invalid_number(text: &str, problem: &str) -> Diagnostic {
+fn invalid_number(text: &str, problem: &str) -> Finding {
     let text = abridge(text);
-    Diagnostic::error(Code::InvalidValue, "", format!("`{text}` {problem}"))
+    Finding::error(Code::InvalidValue, "", format!("`{text}` {problem}"))
         .with_hint(format!("write \"{text}\" if it is text"))
 }
 
@@ -109,10 +109,10 @@ fn is_float(text: &str) -> bool {
 }
 
 /// Returns a finding if a reader of YAML 1.1 reads something else than `value`.
-fn ambiguity(text: &str, value: &Value) -> Option<Diagnostic> {
+fn ambiguity(text: &str, value: &Value) -> Option<Finding> {
     if matches!(text, "=" | "<<") {
         let message = format!("`{text}` is text in YAML 1.2 and a special value in YAML 1.1");
-        return Some(Diagnostic::error(Code::AmbiguousScalar, "", message).with_hint(format!("write \"{text}\"")));
+        return Some(Finding::error(Code::AmbiguousScalar, "", message).with_hint(format!("write \"{text}\"")));
     }
     let yaml11 = yaml11::read_differently(text, value)?;
     let mut clear: Vec<String> = [&yaml11, value].into_iter().filter(|value| !value.is_string()).map(written).collect();
@@ -120,7 +120,7 @@ fn ambiguity(text: &str, value: &Value) -> Option<Diagnostic> {
     let text = abridge(text);
     let message = format!("`{text}` is {} in YAML 1.2 and {} in YAML 1.1", describe(value), describe(&yaml11));
     let hint = format!("write {}, or \"{text}\" if it is text", clear.join(" or "));
-    Some(Diagnostic::error(Code::AmbiguousScalar, "", message).with_hint(hint))
+    Some(Finding::error(Code::AmbiguousScalar, "", message).with_hint(hint))
 }
 
 /// Writes a value as a person would: whole numbers without a fraction.

@@ -3,11 +3,11 @@
 //! It is Helm's (package `pkg/strvals`), but text that Helm silently drops is an error here: an empty name, an index
 //! without a value, a backslash at the end, text between two assignments.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, pointer};
+use rqchart_core::diagnostic::{Code, Finding, pointer};
 use serde_json::Value;
 
 use super::cursor::Cursor;
-use super::findings::{Findings, ParseError};
+use super::findings::{Collector, ParseError};
 use super::json;
 use super::node::{MAX_DEPTH, Node, NodeKind};
 use super::source::SourceSpan;
@@ -83,12 +83,12 @@ impl<'a> Assignments<'a> {
     }
 
     /// Reads the next assignment. `None` at the end of the argument.
-    pub(super) fn next(&mut self, findings: &mut Findings) -> Option<Result<Assignment, ParseError>> {
+    pub(super) fn next(&mut self, findings: &mut Collector) -> Option<Result<Assignment, ParseError>> {
         self.cursor.peek()?;
         Some(self.assignment(findings))
     }
 
-    fn assignment(&mut self, findings: &mut Findings) -> Result<Assignment, ParseError> {
+    fn assignment(&mut self, findings: &mut Collector) -> Result<Assignment, ParseError> {
         let path = self.path()?;
         let value = match self.syntax {
             ValueSyntax::Json => self.json(&path, findings)?,
@@ -162,7 +162,7 @@ impl<'a> Assignments<'a> {
     }
 
     /// Reads `{a,b}`, and the comma after it.
-    fn list(&mut self, path: &[PathPart], findings: &mut Findings) -> Result<Node, ParseError> {
+    fn list(&mut self, path: &[PathPart], findings: &mut Collector) -> Result<Node, ParseError> {
         let start = self.cursor.clone();
         self.cursor.bump();
         let mut items = Vec::new();
@@ -179,7 +179,7 @@ impl<'a> Assignments<'a> {
         let span = start.span_until(&self.cursor);
         if start.text_until(&self.cursor) == "{}" {
             let message = "{} is a list of one empty text, as in Helm";
-            let finding = Diagnostic::warning(Code::SetSyntax, path_pointer(path), message);
+            let finding = Finding::warning(Code::SetSyntax, path_pointer(path), message);
             findings.add(finding.with_hint("write --set-json NAME=[] for an empty list"), span);
         }
         self.comma(path)?;
@@ -187,7 +187,7 @@ impl<'a> Assignments<'a> {
     }
 
     /// Reads a JSON value, and the comma after it. A missing value is null.
-    fn json(&mut self, path: &[PathPart], findings: &mut Findings) -> Result<Node, ParseError> {
+    fn json(&mut self, path: &[PathPart], findings: &mut Collector) -> Result<Node, ParseError> {
         let span = self.cursor.span(1);
         self.cursor.skip_whitespace();
         if matches!(self.cursor.peek(), None | Some(',')) {

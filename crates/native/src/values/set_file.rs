@@ -4,7 +4,7 @@ use rqchart_core::diagnostic::Code;
 use serde_json::Value;
 
 use super::cursor::Cursor;
-use super::findings::{Findings, ParseError};
+use super::findings::{Collector, ParseError};
 use super::node::{Node, NodeKind};
 use super::set::{Assignments, ValueSyntax};
 use super::source::SourceSpan;
@@ -21,7 +21,7 @@ use super::text::abridge;
 /// assert_eq!(set_file_paths("tls.ca=ca.pem,scripts={a.sh,b.sh}"), ["ca.pem", "a.sh", "b.sh"]);
 /// ```
 pub fn set_file_paths(argument: &str) -> Vec<String> {
-    let mut findings = Findings::default();
+    let mut findings = Collector::default();
     let mut assignments = Assignments::new(Cursor::new(0, argument), ValueSyntax::Text);
     let mut paths = Vec::new();
     while let Some(Ok(mut assignment)) = assignments.next(&mut findings) {

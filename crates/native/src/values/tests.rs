@@ -95,7 +95,7 @@ fn check(merged: &Merged<'_>) {
         merged.overridden(&pointer);
         assert!(pointer.is_empty() || merged.locate_key(&pointer).is_some(), "{pointer} has no location");
     }
-    for location in merged.diagnostics().iter().filter_map(|finding| finding.location.as_ref()) {
+    for location in merged.findings().iter().filter_map(|finding| finding.location.as_ref()) {
         assert!(location.line > 0 && location.length > 0 && location.text_start <= location.column, "{location:?}");
     }
 }
@@ -141,7 +141,7 @@ proptest! {
         for text in [object.to_string(), serde_json::to_string_pretty(&object)?] {
             for layer in [file(text.as_bytes()), Layer::SetJson(&text)] {
                 let merged = merge(&[layer]);
-                prop_assert_eq!(merged.diagnostics(), &[]);
+                prop_assert_eq!(merged.findings(), &[]);
                 prop_assert_eq!(merged.values().to_string(), object.to_string());
                 check(&merged);
             }
@@ -154,7 +154,7 @@ proptest! {
         let once = merge(&[file(text.as_bytes())]);
         let twice = merge(&[file(text.as_bytes()), file(text.as_bytes())]);
         prop_assert_eq!(once.values(), twice.values());
-        prop_assert_eq!(twice.diagnostics(), &[]);
+        prop_assert_eq!(twice.findings(), &[]);
     }
 }
 
@@ -164,7 +164,7 @@ fn very_long_lines_are_read_and_their_excerpts_are_cut() {
     let texts = [format!("a: 1\nb: {long}\n"), format!("a: 1\nb: \"{long}\"\n"), format!("a: 1\nb: |\n  {long}\n")];
     for text in texts {
         let merged = merge(&[file(text.as_bytes())]);
-        assert_eq!(merged.diagnostics(), &[]);
+        assert_eq!(merged.findings(), &[]);
         assert_eq!(merged.values()["b"].as_str().map(|text| text.trim_end().len()), Some(1_000_000));
         let location = merged.locate("/b").expect("every value has a location");
         assert!(location.text.chars().count() <= 200 && location.column < 5);

@@ -11,13 +11,13 @@ pub(super) mod tag;
 
 use std::collections::BTreeMap;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, pointer};
+use rqchart_core::diagnostic::{Code, Finding, pointer};
 use rqchart_yaml::scanner;
 use saphyr_parser::{Event, ScalarStyle, Span, Tag};
 use serde_json::Value;
 
 use super::cursor::Cursor;
-use super::findings::{Findings, ParseError, too_many_values};
+use super::findings::{Collector, ParseError, too_many_values};
 use super::json;
 use super::node::{MAX_DEPTH, MAX_NODES, Mapping, Node, NodeKind};
 use super::scalar;
@@ -25,7 +25,7 @@ use super::source::{SourceSpan, saturating_u32};
 use super::text::abridge;
 
 /// Reads the documents of a file. Each is a mapping. After a syntax error, returns those before it.
-pub(super) fn read(source: u32, text: &str, findings: &mut Findings) -> Vec<Node> {
+pub(super) fn read(source: u32, text: &str, findings: &mut Collector) -> Vec<Node> {
     let mut builder =
         Builder { source, findings, open: Vec::new(), anchors: BTreeMap::new(), node_count: 0, documents: Vec::new() };
     if let Err(error) = builder.read(text) {
@@ -36,7 +36,7 @@ pub(super) fn read(source: u32, text: &str, findings: &mut Findings) -> Vec<Node
 
 struct Builder<'f> {
     source: u32,
-    findings: &'f mut Findings,
+    findings: &'f mut Collector,
     /// The collections whose end is not read yet, outermost first.
     open: Vec<OpenCollection>,
     anchors: BTreeMap<usize, Anchored>,
@@ -152,14 +152,14 @@ impl Builder<'_> {
             if let Some(mode) = file_mode::read(text, &path) {
                 return mode.into();
             }
-            self.findings.add(Diagnostic { path, ..finding }, span);
+            self.findings.add(finding.with_path(path), span);
             return value;
         }
         match (tag_name, value) {
             (Some("float"), Value::Number(number)) => scalar::float(&number.to_string()).unwrap_or_default(),
             (Some(name), value) if !tag::is_type(name, &value) => {
                 let message = format!("`{}` is not of the type !!{name}", abridge(text));
-                self.findings.add(Diagnostic::error(Code::InvalidValue, self.pointer(), message), span);
+                self.findings.add(Finding::error(Code::InvalidValue, self.pointer(), message), span);
                 value
             }
             (_, value) => value,
@@ -169,7 +169,7 @@ impl Builder<'_> {
     fn report_tag(&mut self, tag: &Tag, span: SourceSpan) {
         let name = tag::describe(tag);
         let message = format!("the tag `{}` is not supported", abridge(&name));
-        let finding = Diagnostic::error(Code::UnsupportedYaml, self.pointer(), message);
+        let finding = Finding::error(Code::UnsupportedYaml, self.pointer(), message);
         self.findings.add(finding.with_hint("remove the tag"), span);
     }
 
@@ -266,7 +266,7 @@ impl Builder<'_> {
             NodeKind::Scalar(Value::Null) => {}
             NodeKind::Scalar(_) | NodeKind::List(_) | NodeKind::Gap => {
                 let message = format!("the file holds {}, not a mapping", node.type_name());
-                let finding = Diagnostic::error(Code::NotAMapping, "", message);
+                let finding = Finding::error(Code::NotAMapping, "", message);
                 self.findings.add(finding.with_hint("write keys and values, such as `replicas: 3`"), node.span);
             }
         }
@@ -297,7 +297,7 @@ impl Builder<'_> {
             NodeKind::Scalar(Value::Number(number)) if !number.is_f64() => number.to_string(),
             _ => {
                 let message = format!("a key must be text, not {}", node.type_name());
-                let finding = Diagnostic::error(Code::UnsupportedYaml, self.pointer(), message);
+                let finding = Finding::error(Code::UnsupportedYaml, self.pointer(), message);
                 // `{{ .Release.Name }}`, as in a chart for Helm, is a mapping whose key is a mapping.
                 let is_template = matches!(&node.kind, NodeKind::Mapping(_));
                 let hint = if is_template {
@@ -312,7 +312,7 @@ impl Builder<'_> {
         let first = self.open_mapping().and_then(|open| open.mapping.get(&name)).map(|entry| entry.key_span);
         if let Some(first) = first {
             let message = format!("`{}` is set already in line {}", abridge(&name), first.line);
-            let finding = Diagnostic::error(Code::DuplicateKey, pointer(&self.pointer(), &name), message);
+            let finding = Finding::error(Code::DuplicateKey, pointer(&self.pointer(), &name), message);
             self.findings.add(finding.with_hint("remove one of them"), node.span);
         }
         Key::Name(name, node.span)
@@ -320,7 +320,7 @@ impl Builder<'_> {
 
     fn start_merge_key(&mut self, span: SourceSpan) {
         if self.open_mapping().is_some_and(|open| !open.merged.is_empty()) {
-            let finding = Diagnostic::error(Code::DuplicateKey, self.pointer(), "this mapping has `<<` twice");
+            let finding = Finding::error(Code::DuplicateKey, self.pointer(), "this mapping has `<<` twice");
             self.findings.add(finding.with_hint("write `<<: [*one, *other]`"), span);
         }
         self.set_key(Key::Merge(span));
@@ -337,7 +337,7 @@ impl Builder<'_> {
                 self.add_merged_mapping(mapping, span);
             } else {
                 let message = "`<<` needs a mapping or a list of mappings";
-                let finding = Diagnostic::error(Code::UnsupportedYaml, self.pointer(), message);
+                let finding = Finding::error(Code::UnsupportedYaml, self.pointer(), message);
                 self.findings.add(finding.with_hint("write `<<: *anchor`, or \"<<\" if it is a name"), span);
             }
         }
@@ -349,7 +349,7 @@ impl Builder<'_> {
         let Some(OpenCollection { content: Content::Mapping(open), .. }) = self.open.last_mut() else { return };
         for (name, _) in new.nodes().filter(|(name, _)| open.mapping.get(name).is_some()) {
             let message = format!("`{}` is set before `<<`, which sets it again", abridge(name));
-            let finding = Diagnostic::error(Code::DuplicateKey, pointer(&path, name), message);
+            let finding = Finding::error(Code::DuplicateKey, pointer(&path, name), message);
             self.findings.add(finding.with_hint("write `<<` before the keys that override it"), span);
         }
         open.merged.push(new);

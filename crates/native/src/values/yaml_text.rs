@@ -1,6 +1,6 @@
 //! What the reader of manifests needs from the reader of values: types of scalars, and findings with a line.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Location};
+use rqchart_core::diagnostic::{Code, Finding, Location};
 use saphyr_parser::ScanError;
 use serde_json::{Number, Value};
 
@@ -24,12 +24,12 @@ pub(crate) fn whole(number: &Number) -> Option<i64> {
 }
 
 /// Returns the finding about text that the YAML parser refuses. Its location has no source yet.
-pub(crate) fn syntax_finding(text: &str, error: &ScanError) -> Box<Diagnostic> {
+pub(crate) fn syntax_finding(text: &str, error: &ScanError) -> Box<Finding> {
     locate(text, syntax_error::convert(0, text, error))
 }
 
 /// Returns a finding if a text has more entries in one pair of brackets than the YAML parser should get.
-pub(crate) fn check_brackets(text: &str) -> Result<(), Box<Diagnostic>> {
+pub(crate) fn check_brackets(text: &str) -> Result<(), Box<Finding>> {
     brackets::check(0, text, brackets::Content::Manifests).map_err(|error| locate(text, error))
 }
 
@@ -46,16 +46,16 @@ impl<'a> ManifestFile<'a> {
         self.0.location(SourceSpan { source: 0, line: saturating_u32(line), column: 1, length: u32::MAX })
     }
 
-    pub(crate) fn finding(&self, line: usize, message: String) -> Box<Diagnostic> {
-        Box::new(Diagnostic::error(Code::InvalidManifest, "", message).with_location(self.line(line)))
+    pub(crate) fn finding(&self, line: usize, message: String) -> Box<Finding> {
+        Box::new(Finding::error(Code::InvalidManifest, "", message).with_location(self.line(line)))
     }
 }
 
 /// Returns a finding about a line of manifests. Its location has no source yet.
-pub(crate) fn finding_in_line(text: &str, line: usize, message: String) -> Box<Diagnostic> {
+pub(crate) fn finding_in_line(text: &str, line: usize, message: String) -> Box<Finding> {
     ManifestFile::new("", text).finding(line, message)
 }
 
-fn locate(text: &str, error: ParseError) -> Box<Diagnostic> {
+fn locate(text: &str, error: ParseError) -> Box<Finding> {
     error.locate(&Source::new(String::new(), text))
 }

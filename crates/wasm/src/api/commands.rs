@@ -15,6 +15,8 @@ const FLUX: &str = include_str!("../../../../examples/flux.yaml");
 pub(super) struct Commands {
     /// The command that renders the manifests.
     render: String,
+    /// The arguments of that command.
+    arguments: String,
     /// The command that installs or changes the release in a cluster.
     apply: String,
     /// The command that prints the steps for a change of the running release.
@@ -53,18 +55,20 @@ pub(super) fn commands(input: &Input) -> Result<Commands, String> {
         chart = format!(" --chart {}", rqchart::archive::file_name(input.release.renderer()?.chart()));
     }
     let (name, namespace) = (release.name.to_string(), release.namespace.to_string());
-    let mut render = format!("rqchart template {name} --namespace {namespace}{chart}");
+    let mut arguments = format!("{name} --namespace {namespace}{chart}");
     if input.release.kube_version.is_some() {
-        render.push_str(&format!(" --kube-version {}", release.kube_version));
+        arguments.push_str(&format!(" --kube-version {}", release.kube_version));
     }
     if !input.release.api_versions.is_empty() {
-        render.push_str(&format!(" --api-versions {}", input.release.api_versions.join(",")));
+        arguments.push_str(&format!(" --api-versions {}", input.release.api_versions.join(",")));
     }
-    render.push_str(" --values values.yaml");
+    arguments.push_str(" --values values.yaml");
+    let render = format!("rqchart template {arguments}");
     let commit = format!("mkdir -p {name} && {render} > {name}/manifests.yaml");
     let folder = format!("deploy/{name}");
-    let export = render.replacen("template", "export helm", 1);
-    let helm = format!("{export} -d {folder} &&\n  helm install {name} {folder} --namespace {namespace}\n");
+    let helm = format!(
+        "rqchart export helm {arguments} -d {folder} &&\n  helm install {name} {folder} --namespace {namespace}\n"
+    );
     let command = |tool, title, text| Command { tool, title, text };
     let commands = vec![
         command(Tool::Rqchart, "Render", format!("{render} > manifests.yaml\n")),
@@ -84,7 +88,7 @@ pub(super) fn commands(input: &Input) -> Result<Commands, String> {
     ];
     let apply = format!("rqchart apply {name} --namespace {namespace}{chart} --values values.yaml");
     let plan = format!("rqchart plan --from-cluster values.yaml --release {name} --namespace {namespace}{chart}");
-    Ok(Commands { render, apply, plan, folder, commands })
+    Ok(Commands { render, arguments, apply, plan, folder, commands })
 }
 
 /// Returns the command that creates the namespace. Every cluster has `default`.

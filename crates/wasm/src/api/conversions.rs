@@ -3,7 +3,7 @@
 use rqchart::import::helm::{self, PodPasswords};
 use rqchart::values::{self, Merged};
 use rqchart::{input, objects};
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::internal::CHART_KEY;
 use rqchart_core::schema;
 use schemars::JsonSchema;
@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::install::pod_passwords;
-use super::preview::{FILE, Finding};
+use super::preview::{FILE, PageFinding};
 
 /// The kinds of objects that contain values of a Helm chart.
 const WRAPPERS: [&str; 3] = ["HelmRelease", "Application", "HelmChart"];
@@ -43,7 +43,7 @@ pub(super) enum Conversion {
     /// Values of the official chart.
     Official { converted: Converted },
     /// Values of the official chart that can't be converted.
-    Invalid { errors: Vec<Finding> },
+    Invalid { errors: Vec<PageFinding> },
 }
 
 /// Values that were converted from those of the official chart.
@@ -83,13 +83,13 @@ pub(super) fn convert(request: &ConvertRequest) -> Result<Conversion, String> {
     Ok(match converted {
         Ok(converted) if is_official => Conversion::Official { converted },
         Err(findings) if is_official => Conversion::Invalid {
-            errors: findings.into_iter().filter(Diagnostic::is_error).map(Finding::from).collect(),
+            errors: findings.into_iter().filter(Finding::is_error).map(PageFinding::from).collect(),
         },
         converted => Conversion::Values { values: values.clone(), converted: converted.ok() },
     })
 }
 
-fn convert_official(merged: &Merged<'_>, release: &str, pods: &PodPasswords) -> Result<Converted, Vec<Diagnostic>> {
+fn convert_official(merged: &Merged<'_>, release: &str, pods: &PodPasswords) -> Result<Converted, Vec<Finding>> {
     let imported = helm::convert_for(merged, Some(release))?;
     let text = imported.values(&format!("rqchart import helm OLD-VALUES.yaml -r {release}"));
     let secrets = imported.secrets(pods);
@@ -100,13 +100,13 @@ fn convert_official(merged: &Merged<'_>, release: &str, pods: &PodPasswords) -> 
 }
 
 /// Whether values are meant for the official chart. `official_errors` are its findings, if it refuses them.
-fn fits_official_better(values: &Value, official_errors: Option<&[Diagnostic]>) -> bool {
-    let mut own_errors: Vec<Diagnostic> = schema::read(values).err().into_iter().flatten().map(Into::into).collect();
+fn fits_official_better(values: &Value, official_errors: Option<&[Finding]>) -> bool {
+    let mut own_errors: Vec<Finding> = schema::read(values).err().into_iter().flatten().map(Into::into).collect();
     // The conversion takes `rqlite` for the key of an umbrella chart, and reads nothing else.
     if values["rqlite"].is_object() {
         own_errors.retain(|error| error.path.starts_with("/rqlite/"));
     }
-    let unknown_keys = |errors: &[Diagnostic]| errors.iter().filter(|error| error.code == Code::UnknownKey).count();
+    let unknown_keys = |errors: &[Finding]| errors.iter().filter(|error| error.code == Code::UnknownKey).count();
     official_errors.map_or(!own_errors.is_empty(), |errors| unknown_keys(errors) < unknown_keys(&own_errors))
 }
 

@@ -1,7 +1,7 @@
 //! Links that contain a release, its values and a scenario.
 
 use rqchart::link::{self, OwnText, Shared, Sharing, State};
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -70,7 +70,7 @@ pub(super) fn offer(request: &ShareRequest) -> Result<Offer, String> {
 }
 
 pub(super) fn open(request: &OpenRequest) -> Result<Opened, String> {
-    let message = |finding: Diagnostic| match finding.hint {
+    let message = |finding: Finding| match finding.hint {
         Some(hint) => format!("{}: {hint}", finding.message),
         None => finding.message,
     };

@@ -1,7 +1,7 @@
 //! Plans for changes of manifests, and the running release that they are for.
 
 use rqchart::{Manifest, import, objects, plan};
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 use rqchart_core::plan::{ConsequenceKind, GitOps, Plan, Source, Sources};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::changes::{DiffRequest, new_warnings};
 use super::commands::Tool;
-use super::preview::Finding;
+use super::preview::PageFinding;
 use super::request::ReleaseTarget;
 use super::settings::{ChangedSetting, changed_settings};
 
@@ -19,8 +19,8 @@ use super::settings::{ChangedSetting, changed_settings};
 pub(super) struct PlanRequest {
     old: String,
     new: String,
-    /// The command that renders the new manifests.
-    command: String,
+    /// The arguments with which `rqchart template` renders the new manifests.
+    arguments: String,
     /// The values of both sides, for the warnings that the change brings.
     #[serde(default)]
     values: Option<DiffRequest>,
@@ -38,7 +38,7 @@ pub(super) struct Planned {
     /// How many of the first consequences are about lost protection.
     lost: usize,
     /// The warnings that only the new values have, unless they are among the consequences.
-    warnings: Vec<Finding>,
+    warnings: Vec<PageFinding>,
     /// Whether `rqchart apply` can make the change: the release keeps its name, and no other tool manages it.
     can_apply: bool,
     /// The other tool that manages the release, if the old objects have its marks.
@@ -49,7 +49,7 @@ pub(super) struct Planned {
 
 /// Parses manifests. The error has one line for each mistake.
 pub(super) fn read(name: &str, text: &str) -> Result<Vec<Manifest>, String> {
-    let message = |finding: &Diagnostic| match &finding.location {
+    let message = |finding: &Finding| match &finding.location {
         Some(at) => format!("{name}, line {}: {}", at.line, finding.message),
         None => finding.message.clone(),
     };
@@ -135,7 +135,7 @@ pub(super) fn plan(request: &PlanRequest) -> Result<Planned, String> {
     if let Some(missing) = plan::missing_sets(&old).first() {
         return Err(missing.to_string());
     }
-    let sources = Sources { old: Source::Unknown, new: Source::Rendered(request.command.clone()) };
+    let sources = Sources { old: Source::Unknown, new: Source::Rqchart(request.arguments.clone()) };
     let mut plan = plan::plan(&old, &new, &sources);
     // The page shows them in the order of the CLI's text.
     plan.consequences.sort_by_key(|consequence| !consequence.id.is_lost_protection());
@@ -150,7 +150,7 @@ pub(super) fn plan(request: &PlanRequest) -> Result<Planned, String> {
         markdown: plan::text::markdown(&plan),
         script: plan::text::script(&plan),
         lost,
-        warnings: warnings.into_iter().map(Finding::from).collect(),
+        warnings: warnings.into_iter().map(PageFinding::from).collect(),
         can_apply: sets.iter().copied().any(|set| manager(set).is_none()),
         manager: sets.iter().copied().find_map(manager),
         settings: request.values.as_ref().and_then(changed_settings).unwrap_or_default(),

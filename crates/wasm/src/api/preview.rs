@@ -4,7 +4,8 @@ use rqchart::internal::parts::Parts;
 use rqchart::internal::views::PodView;
 use rqchart::values::{Layer, Merged};
 use rqchart::{Document, Manifest, Operation, Rendered, Renderer, input};
-use rqchart_core::diagnostic::{self, Code, Correction, Diagnostic, Severity};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{self, Code, Correction, Finding, Severity};
 use rqchart_core::features::{self, Line};
 use rqchart_core::internal::CUSTOM;
 use rqchart_core::picture::Picture;
@@ -26,7 +27,7 @@ pub(super) const FILE: &str = "values.yaml";
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Preview {
     /// All findings, in the order of the text. Findings without a position come last.
-    findings: Vec<Finding>,
+    findings: Vec<PageFinding>,
     /// The values as JSON. Null if the text can't be parsed.
     values: Value,
     /// The manifests, in the order in which they are applied. Empty if there are errors.
@@ -44,7 +45,8 @@ pub(super) struct Preview {
 /// One finding.
 #[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct Finding {
+#[schemars(rename = "Finding")]
+pub(super) struct PageFinding {
     /// The stable code, such as `even-voters`. `About` explains it.
     code: &'static str,
     severity: Level,
@@ -127,7 +129,7 @@ fn run_merged(
 
 /// Returns the result for a missing or broken chart. That must not hide the values.
 fn failed(reason: String) -> Rendered {
-    Rendered::failed(vec![Diagnostic::error(Code::InvalidManifest, "", reason).into()])
+    Rendered::failed(vec![Finding::error(Code::InvalidManifest, "", reason).into()])
 }
 
 impl Preview {
@@ -138,7 +140,7 @@ impl Preview {
             Some(_) => render(release, text).unwrap_or_else(failed),
         };
         Ok(Self {
-            findings: rendered.findings.into_iter().map(Finding::from).collect(),
+            findings: rendered.findings.into_iter().map(PageFinding::from).collect(),
             values: if input::is_readable(merged) { merged.values().clone() } else { Value::Null },
             topology: rendered.topology.as_deref().map(Picture::of),
             summary: rendered.topology.as_deref().map(Summary::of),
@@ -153,7 +155,7 @@ impl Preview {
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Linted {
     /// Such as those about single faults, and about a chart's files.
-    findings: Vec<Finding>,
+    findings: Vec<PageFinding>,
     /// The chart's notes.
     notes: Option<String>,
     entrances: Vec<Entrance>,
@@ -207,8 +209,8 @@ pub(super) fn lint(Input { release, text }: &Input) -> Result<Linted, String> {
     let workloads = workloads(&objects);
     let entrances = entrances(&linted, objects);
     let Rendered { findings, notes, .. } = linted;
-    let added = findings.into_iter().filter(|finding| !known.iter().any(|it| it.diagnostic == finding.diagnostic));
-    Ok(Linted { findings: added.map(Finding::from).collect(), notes, entrances, workloads })
+    let added = findings.into_iter().filter(|finding| !known.iter().any(|it| is_same(it, finding)));
+    Ok(Linted { findings: added.map(PageFinding::from).collect(), notes, entrances, workloads })
 }
 
 /// Values to try.
@@ -224,7 +226,7 @@ pub(super) struct TrialRequest {
 /// The result for values that were tried.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Trial {
-    findings: Vec<Finding>,
+    findings: Vec<PageFinding>,
     /// Empty if there are errors.
     files: Vec<File>,
 }
@@ -232,22 +234,21 @@ pub(super) struct Trial {
 pub(super) fn trial(TrialRequest { release, text, lint }: &TrialRequest) -> Trial {
     let rendered = run(release, text, if *lint { Operation::Lint } else { Operation::Render }).unwrap_or_else(failed);
     Trial {
-        findings: rendered.findings.into_iter().map(Finding::from).collect(),
+        findings: rendered.findings.into_iter().map(PageFinding::from).collect(),
         files: rendered.documents.into_iter().map(File::from).collect(),
     }
 }
 
-impl From<Diagnostic> for Finding {
-    fn from(finding: Diagnostic) -> Self {
-        diagnostic::Finding::from(finding).into()
-    }
+/// Whether two findings say the same about the same place.
+fn is_same(one: &Finding, other: &Finding) -> bool {
+    one.location == other.location && one.to_string() == other.to_string()
 }
 
-impl From<diagnostic::Finding> for Finding {
-    fn from(whole: diagnostic::Finding) -> Self {
+impl From<Finding> for PageFinding {
+    fn from(finding: Finding) -> Self {
         // The API server accepts such an image, but the kubelet refuses it.
-        let is_invalid_image = whole.has_id(INVALID_IMAGE.id);
-        let diagnostic::Finding { diagnostic: finding, correction, scenario, needs_feature_gate, .. } = whole;
+        let is_invalid_image = finding.has_id(INVALID_IMAGE.id);
+        let needs_feature_gate = finding.notes().needs_feature_gate;
         let is_in_chart = |at: &&diagnostic::Location| at.source.starts_with(rqchart::internal::CHART_FILE);
         let at = finding.location.as_ref().filter(|at| !is_in_chart(at));
         Self {
@@ -259,8 +260,8 @@ impl From<diagnostic::Finding> for Finding {
                 Severity::Warning => Level::Warning,
                 Severity::Error => Level::Error,
             },
-            correction,
-            scenario,
+            correction: finding.correction,
+            scenario: finding.scenario,
             line: at.map(|at| at.line),
             column: at.map(|at| at.column),
             length: at.map(|at| at.length),

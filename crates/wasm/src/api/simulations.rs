@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::preview::Finding;
+use super::preview::PageFinding;
 use super::request::Input;
 
 /// Name of a scenario's text in findings.
@@ -66,7 +66,7 @@ pub(super) struct PlayRequest {
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Played {
     /// The mistakes in the scenario.
-    findings: Vec<Finding>,
+    findings: Vec<PageFinding>,
     /// The parsed scenario. Null if it has errors.
     scenario: Option<Scenario>,
     /// Null if the scenario has errors.
@@ -81,7 +81,7 @@ pub(super) fn play(request: &PlayRequest) -> Played {
     let trace = scenario.as_ref().map(|scenario| request.simulator.play(scenario, request.seed));
     let score =
         scenario.as_ref().zip(trace.as_ref()).map(|(scenario, trace)| Score::of(&request.simulator, scenario, trace));
-    Played { findings: found.into_iter().map(Finding::from).collect(), scenario, trace, score }
+    Played { findings: found.into_iter().map(PageFinding::from).collect(), scenario, trace, score }
 }
 
 /// Values, and the numbers of replicas to compare them with.

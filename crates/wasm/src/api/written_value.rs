@@ -1,6 +1,7 @@
 //! Guesses which of a chart's own values a template has written into a field, so that the page can lead to it.
 
 use rqchart::Document;
+use rqchart_core::diagnostic::FindingExt as _;
 use rqchart_core::diagnostic::{Finding, pointer};
 use rqchart_core::internal::CUSTOM;
 use serde_json::Value;
@@ -10,18 +11,18 @@ const MAX_FINDINGS: usize = 20;
 
 /// Gives the findings about missing keys and about fields of rendered objects the path of their value.
 pub(super) fn add_paths(findings: &mut [Finding], documents: &[Document], custom: &Value) {
-    for finding in findings.iter_mut().filter(|it| it.field.is_some()).take(MAX_FINDINGS) {
-        if finding.subject.is_none() {
-            finding.diagnostic.path = finding.field.take().unwrap_or_default();
+    for finding in findings.iter_mut().filter(|it| it.notes().field.is_some()).take(MAX_FINDINGS) {
+        if finding.notes().subject.is_none() {
+            finding.path = finding.notes_mut().field.take().unwrap_or_default();
             continue;
         }
-        let mut subjects = documents.iter().filter(|it| Some(it.name()) == finding.subject.as_deref());
+        let mut subjects = documents.iter().filter(|it| Some(it.name()) == finding.notes().subject.as_deref());
         let text = subjects.find_map(|document| {
             let parsed = rqchart::objects::parse(std::slice::from_ref(document)).ok()?;
-            Some(parsed.first()?.object.pointer(finding.field.as_ref()?)?.as_str()?.to_owned())
+            Some(parsed.first()?.object.pointer(finding.notes().field.as_ref()?)?.as_str()?.to_owned())
         });
         let line = finding.location.as_ref().map_or("", |at| &at.text);
-        finding.diagnostic.path = find(custom, line, &text.unwrap_or_default()).unwrap_or_default();
+        finding.path = find(custom, line, &text.unwrap_or_default()).unwrap_or_default();
     }
 }
 

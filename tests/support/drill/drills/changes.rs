@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use rqchart::plan::plan;
 use rqchart::{Manifest, objects};
-use rqchart_core::plan::{Sources, Verdict};
+use rqchart_core::plan::{PlanVerdict, Sources};
 use serde_json::{Value, json};
 
 use crate::drill::cluster::{Failure, Outcome, Pod};
@@ -42,7 +42,7 @@ pub(super) fn change<const NUMBER: usize>(stage: &mut Stage) -> Outcome {
     let outcome = result.as_ref().map_or_else(|failure| format!("broken: {failure}"), |()| "fine".to_owned());
     stage.report.add(format!("{} ({}), then {outcome}", plan.verdict.in_words(), ids.join(", ")));
     match result {
-        Err(failure) if plan.verdict == Verdict::Safe => Err(failure.context("the plan said safe")),
+        Err(failure) if plan.verdict == PlanVerdict::Safe => Err(failure.context("the plan said safe")),
         _ => Ok(()),
     }
 }

@@ -21,8 +21,6 @@ fn read(root: &str) -> Crate {
 /// Returns the imports that are part of a circle, or lead from one circle to another.
 fn circles(code: &Crate) -> Vec<String> {
     let mut imports = code.imports();
-    // `compat` wraps today's items, and their modules re-export the wrappers at the released paths.
-    imports.retain(|(from, _), _| from != "compat" && !from.starts_with("compat::"));
     loop {
         let (sources, targets): (BTreeSet<_>, BTreeSet<_>) = imports.keys().cloned().unzip();
         let count = imports.len();

@@ -117,7 +117,7 @@ impl Extension {
     fn add_values(&mut self, copy: &Chart, base: &Chart) -> Result<(), Failure> {
         let read = |chart: &Chart| {
             let merged = values::file("values.yaml", chart.file("values.yaml").unwrap_or_default().as_bytes());
-            if rqchart::input::has_error(merged.diagnostics()) {
+            if rqchart::input::has_error(merged.findings()) {
                 return Err(Failure::new("the copy's values.yaml can't be read: `rqchart lint --chart COPY` says why"));
             }
             Ok(merged.into_values())

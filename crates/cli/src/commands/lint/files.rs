@@ -7,7 +7,7 @@ use rqchart::check::{Finished, check_files};
 use rqchart::internal::pruning_notes;
 use rqchart::uploads::Destinations;
 use rqchart::{Target, objects};
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::plan::quoted;
 use rqchart_core::rules::elsewhere::{UNREAD_CHART, UNREAD_VALUES};
 
@@ -43,7 +43,7 @@ pub(super) fn check(
             Content::Manifests(files, _) => {
                 let texts: Vec<_> = files.iter().map(|(name, text)| (display_name(name), text.as_str())).collect();
                 let mut finished = check_files(&texts, &api_versions);
-                let mut findings = std::mem::take(&mut finished.detailed);
+                let mut findings = std::mem::take(&mut finished.findings);
                 let mut uploads = std::mem::take(&mut finished.uploads);
                 if finished.clusters > 0 {
                     let clusters = ClusterObjects::render(files, releases.charts(), &args.place)?;
@@ -87,7 +87,7 @@ pub(super) fn unread_values(name: &str) -> Option<Finding> {
         _ => return None,
     };
     let message = format!("{name} was taken for the name of a release, so its values weren't checked");
-    Some(Finding::from(Diagnostic::warning(Code::UnusedValue, "", message).with_hint(hint)).with_rule(&UNREAD_VALUES))
+    Some(Finding::warning(Code::UnusedValue, "", message).with_hint(hint).with_rule(&UNREAD_VALUES))
 }
 
 /// Returns a warning if the name of a release is also that of a folder with a chart. One for Helm may well have that name.
@@ -97,9 +97,8 @@ pub(super) fn unread_chart(name: &str) -> Option<Finding> {
     let mut templates = files::entries(&folder.join("templates")).into_iter().flatten();
     (extends || templates.any(|entry| entry.path().extension().is_some_and(|end| end == "tera"))).then_some(())?;
     let message = format!("{name} was taken for the name of a release, so the chart in that folder wasn't checked");
-    let warning =
-        Diagnostic::warning(Code::UnusedValue, "", message).with_hint(format!("add --chart {}", quoted(name)));
-    Some(Finding::from(warning).with_rule(&UNREAD_CHART))
+    let warning = Finding::warning(Code::UnusedValue, "", message).with_hint(format!("add --chart {}", quoted(name)));
+    Some(warning.with_rule(&UNREAD_CHART))
 }
 
 /// Reads all files, and reports all that can't be used.

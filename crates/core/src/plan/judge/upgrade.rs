@@ -117,7 +117,8 @@ fn upgrade_others(draft: &mut Draft<'_>, actions: Vec<Action>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::plan::{Fate, FieldChange, ObjectChange, Source, Sources, State, plan};
+    use crate::plan::model::field::{ChangedField, PodField};
+    use crate::plan::{Context, Fate, FieldChange, ObjectChange, Source, Sources, State, plan};
 
     #[test]
     fn a_major_upgrade_raises_the_grace_as_the_old_update_strategy_needs() {
@@ -132,11 +133,11 @@ mod tests {
                 let version = Version::from_tag(tag);
                 State { sets: vec![Set { strategy, version, image: tag.to_owned(), ..set.clone() }] }
             };
-            let field = FieldChange::new("spec.template.x", None, None);
+            let field = FieldChange::new(ChangedField::Pod(PodField::Other), "spec.template.x", None, None);
             let set = ObjectChange::new("StatefulSet", Some("default"), "rqdb", Fate::Changed).with(field);
             let source = Source::Rendered("render".to_owned());
             let sources = Sources { old: source.clone(), new: source };
-            let plan = plan(&state(old, "9.4.5"), &state(new, "10.2.7"), vec![set], &sources);
+            let plan = plan(&state(old, "9.4.5"), &state(new, "10.2.7"), vec![set], &sources, &Context::default());
             let step = plan.steps.iter().find(|step| step.text.starts_with("Set membership.grace")).unwrap();
             assert_eq!(step.commands[0], "render --set membership.grace=1h | kubectl apply -f -");
             assert_eq!(step.actions[1..], expected, "{old:?} to {new:?}");

@@ -25,7 +25,7 @@ pub enum Fate {
 }
 
 /// An object that differs between the two states.
-#[derive(Debug, Clone, Eq, Serialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct ObjectChange {
@@ -50,21 +50,10 @@ pub struct ObjectChange {
     /// What the change breaks, as far as the whole objects are needed to see it.
     #[serde(skip)]
     pub hazards: Vec<Hazard>,
-    /// What the object is for. `None` if a program has made the change with [`new`](Self::new).
+    /// What the object is for.
     #[doc(hidden)] // for rqchart and rqchart-live
     #[serde(skip)]
     pub role: Option<ObjectRole>,
-}
-
-/// Ignores the role, so that programs can compare the changes of a plan with their own.
-impl PartialEq for ObjectChange {
-    fn eq(&self, other: &Self) -> bool {
-        let Self { kind: _, group: _, namespace, name, change, fields, stopped_at, hazards, role: _ } = self;
-        (namespace, name) == (&other.namespace, &other.name)
-            && self.group_kind().is(other.group_kind())
-            && (change, fields, stopped_at, hazards)
-                == (&other.change, &other.fields, &other.stopped_at, &other.hazards)
-    }
 }
 
 /// A way in which a change that Kubernetes accepts harms a running cluster.
@@ -104,7 +93,7 @@ pub enum Hazard {
 }
 
 /// A field that changes.
-#[derive(Debug, Clone, Eq, Serialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct FieldChange {
@@ -129,18 +118,8 @@ pub struct FieldChange {
     #[doc(hidden)] // for rqchart
     #[serde(skip)]
     pub fitting_pods: Vec<u32>,
-    /// `None` if a program has made the change with [`new`](Self::new).
     #[serde(skip)]
-    known: Option<ChangedField>,
-}
-
-/// Ignores [`field`](Self::field), so that programs can compare the changes of a plan with their own.
-impl PartialEq for FieldChange {
-    fn eq(&self, other: &Self) -> bool {
-        let Self { path, from, to, refused, masked, fits_claims, fitting_pods, known: _ } = self;
-        (path, from, to, refused) == (&other.path, &other.from, &other.to, &other.refused)
-            && (masked, fits_claims, fitting_pods) == (&other.masked, &other.fits_claims, &other.fitting_pods)
-    }
+    field: ChangedField,
 }
 
 impl ObjectChange {
@@ -248,7 +227,7 @@ impl ObjectChange {
 
 impl FieldChange {
     /// Creates a change that Kubernetes accepts.
-    pub fn new(path: &str, from: Option<&str>, to: Option<&str>) -> Self {
+    pub fn new(field: ChangedField, path: &str, from: Option<&str>, to: Option<&str>) -> Self {
         Self {
             path: path.to_owned(),
             from: from.map(str::to_owned),
@@ -257,7 +236,7 @@ impl FieldChange {
             masked: None,
             fits_claims: false,
             fitting_pods: Vec::new(),
-            known: None,
+            field,
         }
     }
 
@@ -268,17 +247,9 @@ impl FieldChange {
         self
     }
 
-    /// Says what the field is, from its real path and values.
-    #[doc(hidden)] // for rqchart
-    #[must_use]
-    pub fn with_field(self, field: ChangedField) -> Self {
-        Self { known: Some(field), ..self }
-    }
-
     /// Returns what the field is.
     #[doc(hidden)] // for rqchart and rqchart-live
     pub fn field(&self) -> ChangedField {
-        let parse = || ChangedField::parse(&self.path, self.from.as_deref(), self.to.as_deref());
-        self.known.clone().unwrap_or_else(parse)
+        self.field.clone()
     }
 }

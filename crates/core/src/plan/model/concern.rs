@@ -1,4 +1,4 @@
-//! Consequences that the caller of [`plan_with`](crate::plan::plan_with) has found, because they need whole objects or a cluster.
+//! Consequences that the caller of the planner has found, because they need whole objects or a cluster.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -153,20 +153,6 @@ impl ChangedField {
         }
     }
 
-    /// Recognizes a field that a program has described as a plan shows it: `spec.template.spec.containers[rqlite].image`.
-    pub(super) fn parse(path: &str, from: Option<&str>, to: Option<&str>) -> Self {
-        let mut keys = Vec::new();
-        let mut rest = path.trim_end_matches(" (order)");
-        while !rest.is_empty() {
-            let in_brackets = rest.strip_prefix('[').map(|inner| inner.split_once(']').unwrap_or((inner, "")));
-            let (key, after) =
-                in_brackets.unwrap_or_else(|| rest.split_at(rest.find(['.', '[']).unwrap_or(rest.len())));
-            keys.push(key);
-            rest = after.strip_prefix('.').unwrap_or(after);
-        }
-        Self::read(&keys, from.map(Value::from).as_ref(), to.map(Value::from).as_ref())
-    }
-
     /// Whether it is a field of `metadata`.
     pub fn is_metadata(&self) -> bool {
         matches!(self, Self::ChartLabel | Self::Metadata)
@@ -267,26 +253,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_path_of_a_plan_is_read_back() {
-        let class = |name: &str| ChangedField::ClaimTemplate {
-            name: name.to_owned(),
-            field: ClaimField::StorageClass { to: Some("2Ki".to_owned()) },
-        };
+    fn a_field_is_recognized_by_its_whole_keys() {
+        let class = ClaimField::StorageClass { to: Some("2Ki".to_owned()) };
+        let class = ChangedField::ClaimTemplate { name: "a.b".to_owned(), field: class };
         let memory = PodField::MemoryLimit { container: "proxy".to_owned(), from: None, to: Some(2048) };
-        for (path, expected) in [
-            ("metadata.labels[helm.sh/chart]", ChangedField::ChartLabel),
-            ("metadata.labels[example.com/helm.sh/chart]", ChangedField::Metadata),
+        for (keys, expected) in [
+            ("metadata labels helm.sh/chart", ChangedField::ChartLabel),
+            ("metadata labels example.com/helm.sh/chart", ChangedField::Metadata),
             ("metadataPolicy", ChangedField::Other),
-            ("data[start.sh]", ChangedField::Data { key: "start.sh".to_owned() }),
-            ("spec.volumeClaimTemplates[a.b].spec.storageClassName", class("a.b")),
-            ("spec.volumeClaimTemplates (order)", ChangedField::ClaimTemplates),
-            ("spec.template.spec.containers[proxy].resources.limits.memory", ChangedField::Pod(memory)),
-            ("spec.template.metadata.annotations[a.readinessProbe]", ChangedField::Pod(PodField::Other)),
-            ("spec.ingressClassName", ChangedField::Spec),
-            ("spec.ingress[0", ChangedField::Route { is_removed: false }),
-            ("..[", ChangedField::Other),
+            ("data start.sh", ChangedField::Data { key: "start.sh".to_owned() }),
+            ("spec volumeClaimTemplates a.b spec storageClassName", class),
+            ("spec volumeClaimTemplates", ChangedField::ClaimTemplates),
+            ("spec template spec containers proxy resources limits memory", ChangedField::Pod(memory)),
+            ("spec template metadata annotations a.readinessProbe", ChangedField::Pod(PodField::Other)),
+            ("spec ingressClassName", ChangedField::Spec),
+            ("spec ingress 0", ChangedField::Route { is_removed: false }),
         ] {
-            assert_eq!(ChangedField::parse(path, None, Some("2Ki")), expected, "{path}");
+            let path: Vec<_> = keys.split(' ').collect();
+            assert_eq!(ChangedField::read(&path, None, Some(&json!("2Ki"))), expected, "{keys}");
         }
     }
 }

@@ -2,8 +2,13 @@
 
 /// Where the manifests of a state come from.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
 pub enum Source {
-    /// A command that prints them, and that accepts `--set`.
+    /// `rqchart template`, with these arguments as shell words. `rqchart export helm` takes the same.
+    Rqchart(String),
+    /// `helm template` of an exported chart, which has no values, with these arguments as shell words. `helm upgrade` takes the same.
+    Helm(String),
+    /// Another command that prints them, and that accepts `--set`.
     Rendered(String),
     /// Files, as arguments for kubectl: `-f new.yaml`.
     Files(String),
@@ -21,46 +26,29 @@ pub struct Sources {
     pub new: Source,
 }
 
-/// A program that renders manifests, and whose arguments also serve to upgrade a Helm release.
-#[doc(hidden)] // for the CLI
-#[derive(Debug, Clone, Copy)]
-#[non_exhaustive]
-pub enum Tool {
-    /// It renders values. `rqchart export helm` takes the same arguments.
-    Rqchart,
-    /// It renders an exported chart, which has no values. `helm upgrade` takes the same arguments.
-    Helm,
-}
-
-impl Tool {
-    /// [`Source`] is released and can't get a variant, so it holds the tool as the start of its command.
-    fn command(self) -> &'static str {
-        match self {
-            Self::Rqchart => "rqchart template",
-            Self::Helm => "helm template",
-        }
-    }
-
-    /// Returns the source that runs this tool. Each argument is a shell word.
-    pub fn source(self, arguments: &[String]) -> Source {
-        Source::Rendered([&[self.command().to_owned()], arguments].concat().join(" "))
-    }
-}
-
 impl Source {
-    /// Returns the arguments, each after a space, if this tool renders the manifests.
-    pub(crate) fn arguments_of(&self, tool: Tool) -> Option<&str> {
-        let Self::Rendered(command) = self else { return None };
-        command.strip_prefix(tool.command())
+    /// Returns the command that prints the manifests, unless they are files or unknown.
+    pub fn command(&self) -> Option<String> {
+        match self {
+            Self::Rqchart(arguments) => Some(with_arguments("rqchart template", arguments)),
+            Self::Helm(arguments) => Some(with_arguments("helm template", arguments)),
+            Self::Rendered(command) => Some(command.clone()),
+            Self::Files(_) | Self::Unknown => None,
+        }
     }
 
     /// Returns whether it can render its manifests with other values.
     pub(crate) fn accepts_settings(&self) -> bool {
-        matches!(self, Self::Rendered(_)) && self.arguments_of(Tool::Helm).is_none()
+        matches!(self, Self::Rqchart(_) | Self::Rendered(_))
     }
 
     /// Returns whether it is a chart for Helm, or can be exported as one.
     pub(crate) fn helm_can_apply(&self) -> bool {
-        self.arguments_of(Tool::Rqchart).or(self.arguments_of(Tool::Helm)).is_some()
+        matches!(self, Self::Rqchart(_) | Self::Helm(_))
     }
+}
+
+/// Returns a command with its arguments, of which there may be none.
+pub(crate) fn with_arguments(command: &str, arguments: &str) -> String {
+    if arguments.is_empty() { command.to_owned() } else { format!("{command} {arguments}") }
 }

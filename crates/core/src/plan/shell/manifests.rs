@@ -2,7 +2,7 @@
 
 use super::{Shell, quoted};
 use crate::plan::model::action::DryRun;
-use crate::plan::model::source::{Source, Tool};
+use crate::plan::model::source::{Source, with_arguments};
 use crate::plan::model::target::{HelmRelease, Manifests};
 
 /// Helm 4 needs this flag after a step has changed a field, and Helm 3 doesn't have it.
@@ -10,8 +10,7 @@ const FORCE: &str = "$(helm upgrade --help | grep -o -m 1 -e --force-conflicts)"
 
 /// The command that prints the manifests, unless they are files.
 pub(super) fn render(manifests: &Manifests) -> Option<String> {
-    let Source::Rendered(command) = &manifests.source else { return None };
-    Some(format!("{command}{}", settings(manifests)))
+    Some(manifests.source.command()? + &settings(manifests))
 }
 
 /// The flag for the settings that get other values, after a space.
@@ -21,8 +20,8 @@ fn settings(manifests: &Manifests) -> String {
 
 /// The command that exports the manifests as a chart, if they come from values. `folder` is a shell word.
 pub(super) fn export(manifests: &Manifests, folder: &str) -> Option<String> {
-    let arguments = manifests.source.arguments_of(Tool::Rqchart)?;
-    Some(format!("rqchart export helm{arguments}{} -d {folder}", settings(manifests)))
+    let Source::Rqchart(arguments) = &manifests.source else { return None };
+    Some(format!("{}{} -d {folder}", with_arguments("rqchart export helm", arguments), settings(manifests)))
 }
 
 impl Shell<'_> {
@@ -91,7 +90,8 @@ impl Shell<'_> {
                 )
             }
             (None, _) => {
-                format!("{helm} upgrade{} {FORCE}", manifests.source.arguments_of(Tool::Helm).unwrap_or_default())
+                let arguments = if let Source::Helm(arguments) = &manifests.source { arguments } else { "" };
+                format!("{} {FORCE}", with_arguments(&format!("{helm} upgrade"), arguments))
             }
         }
     }

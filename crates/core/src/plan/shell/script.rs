@@ -36,7 +36,7 @@ pub fn script_for_sets(plan: &Plan, context: &KubeContext, sets: &[PlannedSet]) 
     let actions: Vec<_> = runnable.iter().flat_map(|step| &step.actions).collect();
     let mut rendered = Vec::new();
     for manifests in actions.iter().filter_map(|action| manifests_of(action)) {
-        if matches!(manifests.source, Source::Rendered(_)) && !rendered.contains(&manifests) {
+        if manifests.source.command().is_some() && !rendered.contains(&manifests) {
             rendered.push(manifests);
         }
     }

@@ -5,7 +5,8 @@ use jsonschema::error::ValidationErrorKind as Kind;
 use serde_json::Value;
 
 use super::CUSTOM;
-use crate::diagnostic::{Code, Correction, Diagnostic, Finding, closest, dotted, pointer};
+use crate::diagnostic::FindingExt as _;
+use crate::diagnostic::{Code, Correction, Finding, closest, dotted, pointer};
 use crate::schema::findings::{properties, type_in_words, types};
 
 /// Returns the findings for an error. `root` is the whole schema, without references.
@@ -13,7 +14,7 @@ pub(super) fn explain(error: &ValidationError<'_>, root: &Value) -> Vec<Finding>
     let path = format!("/{CUSTOM}{}", error.instance_path().as_str());
     let schema = schema_of(error, root);
     let value = &**error.instance();
-    let finding = |code, message: String| Finding::from(Diagnostic::error(code, &path, message));
+    let finding = |code, message: String| Finding::error(code, &path, message);
     let out_of_range =
         |rule: String| finding(Code::OutOfRange, "the number is out of range".to_owned()).with_hint(rule);
     let found = match error.kind() {
@@ -23,10 +24,9 @@ pub(super) fn explain(error: &ValidationError<'_>, root: &Value) -> Vec<Finding>
         Kind::Required { property } => {
             let field = pointer(&path, property.as_str().unwrap_or_default());
             let hint = format!("set {}", dotted(&field));
-            Finding {
-                field: Some(field),
-                ..finding(Code::MissingKey, format!("the key {property} is missing")).with_hint(hint)
-            }
+            let mut missing = finding(Code::MissingKey, format!("the key {property} is missing")).with_hint(hint);
+            missing.notes_mut().field = Some(field);
+            missing
         }
         Kind::Type { .. } => wrong_type(&path, value, &types(schema)),
         Kind::Enum { .. } | Kind::Constant { .. } => not_allowed(&path, value, &allowed_values(error)),
@@ -106,7 +106,7 @@ fn allowed_values<'e>(error: &'e ValidationError<'_>) -> Vec<&'e Value> {
 
 fn not_allowed(path: &str, value: &Value, options: &[&Value]) -> Finding {
     let all: Vec<_> = options.iter().map(ToString::to_string).collect();
-    let finding = Finding::from(Diagnostic::error(Code::InvalidValue, path, "this value is not allowed"));
+    let finding = Finding::error(Code::InvalidValue, path, "this value is not allowed");
     match value.as_str().and_then(|word| closest(word, options.iter().filter_map(|option| option.as_str()))) {
         Some(similar) => finding.with_correction(Correction::Value(similar.into())),
         None if all.len() == 1 => finding.with_hint(format!("write {}", all[0])),
@@ -116,7 +116,7 @@ fn not_allowed(path: &str, value: &Value, options: &[&Value]) -> Finding {
 
 fn unknown_key(path: &str, key: &str, schema: &Value) -> Finding {
     let message = format!("the chart has no value {key:?} here");
-    let finding = Finding::from(Diagnostic::error(Code::UnknownKey, pointer(path, key), message));
+    let finding = Finding::error(Code::UnknownKey, pointer(path, key), message);
     let known = properties(schema);
     match closest(key, known.iter().copied()) {
         Some(similar) => finding.with_correction(Correction::Key(similar.to_owned())),
@@ -138,6 +138,6 @@ fn wrong_type(path: &str, value: &Value, types: &[&str]) -> Finding {
         Value::Array(_) => ("a list", None),
         Value::Object(_) => ("a mapping", types.contains(&"array").then_some("begin each entry with `- `")),
     };
-    let finding = Diagnostic::error(Code::WrongType, path, format!("expected {}, got {got}", expected.join(" or ")));
-    Diagnostic { hint: hint.map(str::to_owned), ..finding }.into()
+    let finding = Finding::error(Code::WrongType, path, format!("expected {}, got {got}", expected.join(" or ")));
+    Finding { hint: hint.map(str::to_owned), ..finding }.into()
 }

@@ -18,7 +18,7 @@ fn output(input: &str) -> Output {
 /// Runs the function and returns the items, each as `kind/name`.
 fn items(input: &str) -> Vec<String> {
     let output = output(input);
-    assert!(!output.diagnostics.iter().any(Diagnostic::is_error), "{input}\n{:?}", output.diagnostics);
+    assert!(!output.findings.iter().any(Finding::is_error), "{input}\n{:?}", output.findings);
     let mut value = documents::read(&output.text).remove(0).unwrap().0;
     let items = value["items"].take();
     let name =
@@ -116,7 +116,7 @@ fn errors_are_results_and_leave_the_items_alone() {
     ] {
         let input = format!("{LIST}items:\n{items}{config}");
         let output = output(&input);
-        assert_eq!(output.diagnostics[0].code.name(), code, "{:?}", output.diagnostics);
+        assert_eq!(output.findings[0].code.name(), code, "{:?}", output.findings);
         assert!(output.text.starts_with(&format!("{input}results:\n  - message: ")), "{}", output.text);
     }
     let output = output(&format!("{LIST}items:\n{wrong}"));

@@ -25,7 +25,7 @@ fn other_documents_stay_byte_for_byte() {
     ] {
         let text = format!("{before}---\n{HEAD}{OBJECT}{after}");
         let replaced = replace(&Clusters::new(&renderer), "t.yaml", &text).unwrap();
-        assert!(replaced.diagnostics.is_empty(), "{:?}", replaced.diagnostics);
+        assert!(replaced.findings.is_empty(), "{:?}", replaced.findings);
         assert_eq!(replaced.text, format!("{before}{manifests}{after}"));
     }
     let text = "a: 1\n---\nb: 2";
@@ -42,7 +42,7 @@ fn findings_name_the_template_or_the_line_of_the_stream() {
         ("a: 1\n---\n# Source: app/templates/rqlite.yaml\n", ("app/templates/rqlite.yaml", 4)),
     ] {
         let replaced = replace(&Clusters::new(&renderer), "t.yaml", &format!("{before}{object}")).unwrap();
-        let location = replaced.diagnostics[0].location.as_ref().unwrap();
+        let location = replaced.findings[0].location.as_ref().unwrap();
         assert_eq!((location.source.as_str(), location.line), expected);
     }
 }
@@ -60,7 +60,7 @@ fn objects_that_cannot_be_replaced_are_errors() {
         (format!("{object}x: [\n"), Code::YamlSyntax),
     ] {
         let replaced = replace(&Clusters::new(&renderer), "t.yaml", &text).unwrap();
-        let codes: Vec<_> = replaced.diagnostics.iter().map(|finding| finding.code).collect();
+        let codes: Vec<_> = replaced.findings.iter().map(|finding| finding.code).collect();
         assert_eq!(codes, [code], "{text}");
     }
 }

@@ -1,6 +1,6 @@
 //! Finds mistakes in values of the official chart: unknown keys, wrong types, and templates.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, closest, dotted, pointer};
+use rqchart_core::diagnostic::{Code, Finding, closest, dotted, pointer};
 use serde_json::Value;
 
 use super::keys::{self, KEYS, Key, Rule};
@@ -8,14 +8,14 @@ use super::keys::{self, KEYS, Key, Rule};
 /// Keys that charts of any kind may get. `helm get values` writes the second as a headline.
 const IGNORED: [&str; 2] = ["global", "USER-SUPPLIED VALUES"];
 
-pub(super) fn check(values: &Value) -> Vec<Diagnostic> {
+pub(super) fn check(values: &Value) -> Vec<Finding> {
     let mut findings = Vec::new();
     check_group(values, "", "", &mut findings);
     findings
 }
 
 /// Checks the keys below a path. `group` is the path in the table, where keys in `readonly` are at the top level.
-fn check_group(values: &Value, path: &str, group: &str, findings: &mut Vec<Diagnostic>) {
+fn check_group(values: &Value, path: &str, group: &str, findings: &mut Vec<Finding>) {
     let Some(map) = values.as_object() else {
         if !values.is_null() {
             findings.push(wrong_type(path, "a mapping", values));
@@ -43,9 +43,9 @@ fn find(place: &str, known: &str) -> Option<&'static Key> {
     keys::find(place.trim_start_matches('/').replace('/', ".").as_str()).or_else(|| keys::find(known))
 }
 
-fn unknown_key(place: &str, name: &str, group: &str) -> Diagnostic {
+fn unknown_key(place: &str, name: &str, group: &str) -> Finding {
     let message = format!("the official chart has no key {name:?} here");
-    let finding = Diagnostic::error(Code::UnknownKey, place, message);
+    let finding = Finding::error(Code::UnknownKey, place, message);
     let below = |key: &'static Key| match group {
         "" => Some(key.path),
         _ => key.path.strip_prefix(group)?.strip_prefix('.'),
@@ -57,7 +57,7 @@ fn unknown_key(place: &str, name: &str, group: &str) -> Diagnostic {
     }
 }
 
-fn check_value(key: &Key, value: &Value, place: &str, findings: &mut Vec<Diagnostic>) {
+fn check_value(key: &Key, value: &Value, place: &str, findings: &mut Vec<Finding>) {
     let default = key.default();
     if value.is_null() || value == default {
         return;
@@ -77,7 +77,7 @@ fn check_value(key: &Key, value: &Value, place: &str, findings: &mut Vec<Diagnos
     }
 }
 
-fn wrong_type(place: &str, expected: &str, value: &Value) -> Diagnostic {
+fn wrong_type(place: &str, expected: &str, value: &Value) -> Finding {
     let found = match value {
         Value::Null => "nothing",
         Value::Bool(_) => "true or false",
@@ -86,15 +86,14 @@ fn wrong_type(place: &str, expected: &str, value: &Value) -> Diagnostic {
         Value::Array(_) => "a list",
         Value::Object(_) => "a mapping",
     };
-    Diagnostic::error(Code::WrongType, place, format!("expected {expected}, got {found}"))
+    Finding::error(Code::WrongType, place, format!("expected {expected}, got {found}"))
 }
 
 /// Reports texts that Helm would evaluate as templates.
-fn find_templates(value: &Value, place: &str, findings: &mut Vec<Diagnostic>) {
+fn find_templates(value: &Value, place: &str, findings: &mut Vec<Finding>) {
     match value {
         Value::String(text) if text.contains("{{") => {
-            let finding =
-                Diagnostic::error(Code::InvalidValue, place, "this is a template, which only Helm can evaluate");
+            let finding = Finding::error(Code::InvalidValue, place, "this is a template, which only Helm can evaluate");
             findings.push(
                 finding.with_hint(format!("write its result, which `helm get manifest` shows, for {}", dotted(place))),
             );

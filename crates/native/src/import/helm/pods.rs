@@ -1,6 +1,6 @@
 //! The number of pods, and what is in them.
 
-use rqchart_core::settings::latest::Values;
+use rqchart_core::settings::Values;
 use serde_json::{Value, json};
 
 use super::draft::{Content, Draft};

@@ -200,7 +200,7 @@ fn all_mistakes_are_found_in_the_old_values() {
          readonly: {{replicaCount: 1, foo: 1}}\nconfig: {{backup: {{storage: {{secretAccessKey: [{secret}]}}}}}}\n"
     );
     let findings = convert(&values::file("old.yaml", old.as_bytes())).unwrap_err();
-    let paths: Vec<_> = findings.iter().map(Diagnostic::dotted_path).collect();
+    let paths: Vec<_> = findings.iter().map(Finding::dotted_path).collect();
     let storage = "config.backup.storage.secretAccessKey";
     assert_eq!(paths, ["replicaCuont", "replicaCount", "persistence", "affinity.a", "readonly.foo", storage]);
     assert!(findings.iter().all(|finding| finding.location.is_some()), "{findings:?}");
@@ -217,7 +217,7 @@ fn all_mistakes_are_found_in_the_old_values() {
         ("service: {nodePort: 99999999}", "service.nodePort"),
     ] {
         let findings = convert(&values::file("old.yaml", old.as_bytes())).unwrap_err();
-        assert_eq!(findings.iter().map(Diagnostic::dotted_path).collect::<Vec<_>>(), [path], "{old}");
+        assert_eq!(findings.iter().map(Finding::dotted_path).collect::<Vec<_>>(), [path], "{old}");
         assert!(findings[0].location.is_some(), "{findings:?}");
     }
 }
@@ -375,7 +375,7 @@ fn mistakes_in_a_wrapper_have_their_place_and_show_no_password() {
         ),
     ] {
         let findings = convert(&values::file("old.yaml", old.as_bytes())).unwrap_err();
-        assert_eq!(findings.iter().map(Diagnostic::dotted_path).collect::<Vec<_>>(), [path], "{old}");
+        assert_eq!(findings.iter().map(Finding::dotted_path).collect::<Vec<_>>(), [path], "{old}");
         assert!(findings[0].location.is_some() && !format!("{findings:?}").contains("hunter2"), "{findings:?}");
     }
 }

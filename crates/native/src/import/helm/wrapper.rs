@@ -1,7 +1,7 @@
 //! Finds the chart's values in a file that has more: a Flux HelmRelease, an Argo CD Application, a `HelmChart` of k3s,
 //! or an umbrella chart's values.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, dotted};
+use rqchart_core::diagnostic::{Code, Finding, dotted};
 use rqchart_core::settings::DnsLabel;
 use serde_json::{Value, json};
 
@@ -40,7 +40,7 @@ pub(super) struct Unwrapped {
     pub(super) losses: Vec<Loss>,
 }
 
-pub(super) fn unwrap(merged: &Merged<'_>) -> Result<Unwrapped, Box<Diagnostic>> {
+pub(super) fn unwrap(merged: &Merged<'_>) -> Result<Unwrapped, Box<Finding>> {
     let all = merged.values();
     let mut found = if all["apiVersion"].is_string() {
         from_object(merged)?
@@ -88,11 +88,11 @@ fn layout(all: &Value) -> Option<Layout> {
     })
 }
 
-fn error(path: &str, message: &str, hint: &str) -> Box<Diagnostic> {
-    Box::new(Diagnostic::error(Code::InvalidValue, path, message).with_hint(hint))
+fn error(path: &str, message: &str, hint: &str) -> Box<Finding> {
+    Box::new(Finding::error(Code::InvalidValue, path, message).with_hint(hint))
 }
 
-fn from_object(merged: &Merged<'_>) -> Result<Unwrapped, Box<Diagnostic>> {
+fn from_object(merged: &Merged<'_>) -> Result<Unwrapped, Box<Finding>> {
     let all = merged.values();
     let once =
         ["/spec/chart/spec/chart", "/spec/chartRef/name", "/spec/source/repoURL", "/spec/chart", "/spec/valuesContent"];
@@ -139,7 +139,7 @@ fn merge(all: &Value, layout: &Layout) -> Option<Value> {
     let files = files.iter().map(|text| Layer::File { name: "values", text: text.as_bytes() });
     let flags = flags.iter().map(|(flag, is_text)| if *is_text { Layer::SetString(flag) } else { Layer::Set(flag) });
     let merged = values::merge(&files.chain(flags).collect::<Vec<_>>());
-    (is_readable(&merged) && !merged.diagnostics().iter().any(Diagnostic::is_error)).then(|| merged.into_values())
+    (is_readable(&merged) && !merged.findings().iter().any(Finding::is_error)).then(|| merged.into_values())
 }
 
 /// Lists the fields of a wrapper besides the values that were read.
@@ -171,10 +171,11 @@ impl Unwrapped {
     }
 
     /// Moves a finding about the chart's values to its place in the file.
-    pub(super) fn locate(&self, mut finding: Diagnostic) -> Diagnostic {
+    pub(super) fn locate(&self, mut finding: Finding) -> Finding {
         if self.is_text {
             finding.message = format!("{}: {}", dotted(&finding.path), finding.message);
         }
-        Diagnostic { path: self.place(&finding.path), ..finding }
+        let path = self.place(&finding.path);
+        finding.with_path(path)
     }
 }

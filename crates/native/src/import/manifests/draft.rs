@@ -1,6 +1,6 @@
 //! Values while they are proposed, and helpers for reading objects.
 
-use rqchart_core::diagnostic::{Diagnostic, Findings, pointer_keys};
+use rqchart_core::diagnostic::{Finding, Findings, pointer_keys};
 use rqchart_core::schema::{Reference, Setting};
 use serde_json::{Map, Value, json};
 
@@ -78,7 +78,7 @@ impl Draft {
                 Ok(manifests) => return Ok(manifests),
                 Err(findings) => findings,
             };
-            let errors: Vec<&Diagnostic> = findings.iter().filter(|finding| finding.is_error()).collect();
+            let errors: Vec<&Finding> = findings.iter().filter(|finding| finding.is_error()).collect();
             // From the end, so that the entries of a list keep their places.
             let before = self.0.clone();
             let mut paths: Vec<_> = errors.iter().map(|error| error.path.as_str()).collect();

@@ -10,7 +10,7 @@ mod meanings;
 mod tests;
 
 use rqchart_core::diagnostic::Findings;
-use rqchart_core::settings::latest::Values;
+use rqchart_core::settings::Values;
 use serde_json::{Value, json};
 
 use super::draft::{Draft, except};

@@ -290,7 +290,7 @@ impl<'a> Comparison<'a> {
         let shown = |values: &[Option<Value>; 2]| shortened(values.each_ref().map(|value| value.as_ref().map(text)));
         let [from, to] = shown(values);
         let name = if suffix.is_empty() { field_path(path) } else { format!("{} {suffix}", field_path(path)) };
-        let mut change = FieldChange::new(&name, from.as_deref(), to.as_deref()).with_field(field);
+        let mut change = FieldChange::new(field, &name, from.as_deref(), to.as_deref());
         let place = match path {
             [data, key] if data == "data" && is_built_in_file(self.role, key) => Place::Other,
             _ => Place::in_manifest(self.new.known_kind(), path),

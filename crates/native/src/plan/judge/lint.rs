@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Severity};
+use rqchart_core::diagnostic::{Code, Finding, Severity};
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
 
 use crate::Manifest;
@@ -16,11 +16,11 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
     let namespaces: HashSet<_> = relevant.map(|it| &it.namespace).collect();
     let mut found = findings(sides.new.objects.iter().filter(|it| namespaces.contains(&it.namespace)));
     // Nothing runs before a first install, so only what keeps it from working counts.
-    found.retain(|(it, finding)| scope.includes(it) || scope.installs(it) && stops(it, &finding.diagnostic));
+    found.retain(|(it, masked)| scope.includes(it) || scope.installs(it) && stops(it, &masked.finding));
     if !found.is_empty() {
         let old = sides.whole_old_objects();
-        let key = |(it, finding): &(&Manifest, MaskedFinding)| {
-            (it.namespace.clone(), it.kind.clone(), it.name.clone(), finding.diagnostic.message.clone())
+        let key = |(it, masked): &(&Manifest, MaskedFinding)| {
+            (it.namespace.clone(), it.kind.clone(), it.name.clone(), masked.finding.message.clone())
         };
         let known: HashSet<_> = findings(&old).iter().map(key).collect();
         found.retain(|finding| !known.contains(&key(finding)));
@@ -42,14 +42,14 @@ fn findings<'a>(objects: impl IntoIterator<Item = &'a Manifest>) -> Vec<(&'a Man
 }
 
 /// Returns whether a finding means that the release can't work.
-fn stops(manifest: &Manifest, finding: &Diagnostic) -> bool {
+fn stops(manifest: &Manifest, finding: &Finding) -> bool {
     let is_unreachable = matches!(finding.code, Code::SelectorMismatch | Code::DanglingReference)
         && matches!(manifest.known_kind(), "Service" | "StatefulSet");
     let is_added = manifest.is_extra() || manifest.is_prerendered();
     finding.severity == Severity::Error || finding.code == Code::BlockedPort || is_unreachable && !is_added
 }
 
-fn concern(manifest: &Manifest, MaskedFinding { diagnostic: finding, summary, .. }: &MaskedFinding) -> Concern {
+fn concern(manifest: &Manifest, MaskedFinding { finding, summary }: &MaskedFinding) -> Concern {
     let object = manifest.reference().to_string();
     let remedy = if stops(manifest, finding) {
         Remedy::Stop(format!("correct {object}"))

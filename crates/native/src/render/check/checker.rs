@@ -3,7 +3,8 @@
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Severity};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Finding, Severity};
 use rqchart_core::plan::ObjectRef;
 
 use super::outside::Outside;
@@ -27,16 +28,16 @@ pub(super) struct ObjectFinding {
 }
 
 impl ObjectFinding {
-    pub(super) fn new(manifest: &Manifest, diagnostic: Diagnostic) -> Self {
-        let finding = Diagnostic { path: manifest.path.clone(), ..diagnostic }.into();
+    pub(super) fn new(manifest: &Manifest, finding: Finding) -> Self {
+        let finding = finding.with_path(&manifest.path);
         Self { subject: Some(manifest.reference()), field: None, finding }
     }
 
     /// Takes a finding whose path leads to a field of the object.
-    pub(super) fn in_field(manifest: &Manifest, diagnostic: Diagnostic) -> Self {
-        let field = diagnostic.dotted_path();
-        let message = with_field(&diagnostic);
-        Self { field: Some(field), ..Self::new(manifest, Diagnostic { message, ..diagnostic }) }
+    pub(super) fn in_field(manifest: &Manifest, mut finding: Finding) -> Self {
+        let field = finding.dotted_path();
+        finding.message = with_field(&finding);
+        Self { field: Some(field), ..Self::new(manifest, finding) }
     }
 
     /// Takes a finding whose message names its object.
@@ -100,7 +101,7 @@ impl<'a> Checker<'a> {
         }
         // The API server accepts such an object, and users can't correct the chart of somebody else.
         let is_tolerated = code == Code::DanglingReference && manifest.is_prerendered();
-        let finding = if is_tolerated { Diagnostic::warning } else { Diagnostic::error };
+        let finding = if is_tolerated { Finding::warning } else { Finding::error };
         self.findings.push(ObjectFinding::new(manifest, finding(code, "", message)));
     }
 

@@ -1,6 +1,6 @@
 //! Checks that the network policies let a release's own application reach its database.
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::topology::{HTTP_PORT, Topology};
 use serde_json::{Value, json};
 
@@ -63,7 +63,7 @@ impl Checker<'_> {
                 format!("add this entry: {entry}")
             };
             let message = format!("the pods of {} {} can't reach the database", pod.kind, pod.name);
-            let warning = Diagnostic::warning(Code::BlockedPort, "/networkPolicy/clients", message).with_hint(hint);
+            let warning = Finding::warning(Code::BlockedPort, "/networkPolicy/clients", message).with_hint(hint);
             self.findings.push(ObjectFinding::complete(warning.into()));
         }
     }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::release::ApiVersions;
 use rqchart_core::schema;
 use rqchart_core::topology::OPTIONAL_APIS;
@@ -10,7 +10,6 @@ use rqchart_core::topology::OPTIONAL_APIS;
 use super::checker::{Checker, ObjectFinding};
 use super::outside::{Outside, TargetCluster};
 use super::{hooks, images, issuers};
-use crate::compat::diagnostics;
 use crate::findings::{mark_in_manifest, show_names, sort_by_location};
 use crate::objects::rqlite_cluster::is_cluster;
 use crate::objects::{self, Manifest, release_namespace, text};
@@ -23,9 +22,7 @@ use crate::values::yaml_text::ManifestFile;
 #[non_exhaustive]
 pub struct Finished {
     /// What is wrong, with the object's first line.
-    pub findings: Vec<Diagnostic>,
-    /// The same findings, with their rules.
-    pub detailed: Vec<Finding>,
+    pub findings: Vec<Finding>,
     /// Objects that the manifests use but don't contain, such as `Secret/users`. They must be in the cluster already.
     pub needed: BTreeSet<String>,
     /// How many objects were checked: none if a file can't be read.
@@ -45,10 +42,6 @@ pub struct Finished {
 /// These checks see Kubernetes objects, so they can't judge settings: even voters or the size of a volume are no mistake for them.
 /// An error is something that can't work in any cluster. What other objects could explain is a warning.
 ///
-/// # Panics
-///
-/// Without the feature `finished`, which is on by default.
-///
 /// # Example
 ///
 /// ```
@@ -67,7 +60,7 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
     let (mut manifests, lines) = match objects::read_files(files.iter().copied()) {
         Ok(found) => found,
         Err(findings) => {
-            return Finished { detailed: reading_findings(files, findings.clone()), findings, ..Finished::default() };
+            return Finished { findings: reading_findings(files, findings), ..Finished::default() };
         }
     };
     let clusters = manifests.iter().filter(|manifest| is_cluster(&manifest.object)).count();
@@ -78,18 +71,17 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
     }
     let places = Places::new(files, &mut manifests, &lines);
     result.uploads = Upload::from_manifests(&manifests);
-    result.detailed = issuers::check(&manifests);
-    result.detailed.extend(images::check(&manifests));
+    result.findings = issuers::check(&manifests);
+    result.findings.extend(images::check(&manifests));
     for manifests in by_namespace(manifests) {
         let findings = result.check(&manifests, api_versions);
-        result.detailed.extend(findings.into_iter().map(ObjectFinding::with_subject));
-        result.detailed.extend(hooks::manifest_findings(&manifests));
+        result.findings.extend(findings.into_iter().map(ObjectFinding::with_subject));
+        result.findings.extend(hooks::manifest_findings(&manifests));
     }
-    for finding in result.detailed.iter_mut().chain(result.uploads.iter_mut().map(|upload| &mut upload.finding)) {
+    for finding in result.findings.iter_mut().chain(result.uploads.iter_mut().map(|upload| &mut upload.finding)) {
         places.locate(finding);
     }
-    result.detailed = sort_by_location(result.detailed);
-    result.findings = diagnostics(&result.detailed);
+    result.findings = sort_by_location(result.findings);
     result
 }
 
@@ -102,9 +94,8 @@ pub(super) fn by_namespace(manifests: Vec<Manifest>) -> impl Iterator<Item = Vec
 }
 
 /// Returns the findings about files that can't be read, with their free text.
-pub(crate) fn reading_findings(files: &[(&str, &str)], findings: Vec<Diagnostic>) -> Vec<Finding> {
+pub(crate) fn reading_findings(files: &[(&str, &str)], mut findings: Vec<Finding>) -> Vec<Finding> {
     let places = Places::new(files, &mut [], &[]);
-    let mut findings: Vec<_> = findings.into_iter().map(Finding::from).collect();
     for finding in &mut findings {
         places.mark(finding, &BTreeMap::new());
     }
@@ -149,15 +140,17 @@ impl<'a> Places<'a> {
 
 /// A finding for a plan. It has none of the user's free text, and doesn't begin with the name of its object.
 pub(crate) struct MaskedFinding {
-    pub(crate) diagnostic: Diagnostic,
-    pub(crate) rule: Option<&'static str>,
+    pub(crate) finding: Finding,
     /// The message to show. It doesn't quote the value of a field that can hold a secret.
     pub(crate) summary: String,
 }
 
 /// Returns the code and the rule of each finding that a plan can have about some objects.
 pub fn reported_rules(manifests: &[Manifest]) -> Vec<(Code, Option<&'static str>)> {
-    check_objects(manifests.to_vec()).into_iter().map(|(_, it)| (it.diagnostic.code, it.rule)).collect()
+    check_objects(manifests.to_vec())
+        .into_iter()
+        .map(|(_, it)| (it.finding.code, it.finding.rule.map(|rule| rule.id)))
+        .collect()
 }
 
 /// Checks the finished objects of one namespace. Returns each finding with the index of its object.
@@ -173,18 +166,11 @@ pub(crate) fn check_objects(mut manifests: Vec<Manifest>) -> Vec<(usize, MaskedF
         let object = free_texts.entry(index).or_insert_with(|| Place::Other.find(&manifests[index].object));
         mark_in_manifest(&mut finding, object, &[]);
         show_names(&mut finding, &[&manifests[index].name]);
-        let diagnostic = finding.masked().diagnostic;
+        let masked = finding.masked();
         if let Some(field) = field.filter(|field| SECRET_FIELDS.iter().any(|part| field.contains(part))) {
             finding.message = format!("{field} isn't valid");
         }
-        (
-            index,
-            MaskedFinding {
-                diagnostic,
-                rule: finding.rule.map(|rule| rule.id),
-                summary: finding.masked().diagnostic.message,
-            },
-        )
+        (index, MaskedFinding { finding: masked, summary: finding.masked().message })
     };
     issuers::check(&manifests).into_iter().map(ObjectFinding::complete).chain(findings).map(masked).collect()
 }
@@ -251,7 +237,7 @@ spec: { rules: [{ backendRefs: [{ name: web, port: 80 }, { name: other, namespac
 ";
 
     fn findings(text: &str, api_versions: &ApiVersions) -> Vec<String> {
-        let finding = |finding: Diagnostic| format!("{}: {finding}", finding.location.as_ref().unwrap().line);
+        let finding = |finding: Finding| format!("{}: {finding}", finding.location.as_ref().unwrap().line);
         check_files(&[("web.yaml", text)], api_versions).findings.into_iter().map(finding).collect()
     }
 

@@ -1,6 +1,7 @@
 //! Checks the annotations of Helm's hooks, and warns of hooks that another tool runs at the wrong time.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Rule};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Finding, Rule};
 use rqchart_core::manual::MANUAL;
 use rqchart_core::rules::elsewhere::{HOOK_ANNOTATION, HOOK_IN_OTHER_TOOL};
 
@@ -21,8 +22,8 @@ fn parts(objects: &[Manifest]) -> Parts<'_> {
 }
 
 fn warning(rule: &'static Rule, object: &Manifest, message: &str, hint: &str) -> Finding {
-    let warning = Diagnostic::warning(Code::InvalidManifest, &object.path, message).with_hint(hint);
-    Finding::from(warning).about(&object.kind, &object.name).with_rule(rule)
+    let warning = Finding::warning(Code::InvalidManifest, &object.path, message).with_hint(hint);
+    warning.about(&object.kind, &object.name).with_rule(rule)
 }
 
 fn other_tool(object: &Manifest, message: &str) -> Finding {

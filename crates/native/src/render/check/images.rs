@@ -1,6 +1,7 @@
 //! Checks the images of containers. The API server accepts any text there, and the pods then wait with `InvalidImageName`.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::rules::elsewhere::INVALID_IMAGE;
 
 use crate::Manifest;
@@ -17,10 +18,10 @@ pub(super) fn check(manifests: &[Manifest]) -> Vec<Finding> {
             };
             let name = container["name"].as_str().unwrap_or_default();
             let message = format!("the container {name} can't start, because its image is invalid: {mistake}");
-            let warning = Diagnostic::warning(Code::InvalidManifest, &manifest.path, message).with_hint(
+            let warning = Finding::warning(Code::InvalidManifest, &manifest.path, message).with_hint(
                 "an image looks like ghcr.io/acme/shop:1.2.0. Its tag is only the part after the last colon",
             );
-            findings.push(Finding::from(warning).about(&manifest.kind, &manifest.name).with_rule(&INVALID_IMAGE));
+            findings.push(warning.about(&manifest.kind, &manifest.name).with_rule(&INVALID_IMAGE));
         }
     }
     findings

@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::manual::MANUAL;
 use rqchart_core::rules::elsewhere::UNUSABLE_ISSUER;
 
@@ -36,8 +36,7 @@ pub(super) fn check(manifests: &[Manifest]) -> Vec<Finding> {
         let (issuer, why) =
             unusable.get(&(kind, namespace.filter(|_| kind == "Issuer"), field("/spec/issuerRef/name")?))?;
         let message = format!("{kind} {} signs the Certificate {}, but {why}", issuer.name, certificate.name);
-        let finding = Finding::from(Diagnostic::warning(Code::Contradiction, issuer.path.clone(), message))
-            .with_rule(&UNUSABLE_ISSUER);
+        let finding = Finding::warning(Code::Contradiction, issuer.path.clone(), message).with_rule(&UNUSABLE_ISSUER);
         Some(finding.with_hint(format!("use an issuer with a CA of your own: see {MANUAL}/certificates.md")))
     });
     findings.collect()

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::Code;
+use rqchart_core::diagnostic::FindingExt as _;
 use rqchart_core::rules::{exposes_database, open_entrance};
 use rqchart_core::schema;
 use rqchart_core::topology::Topology;
@@ -40,15 +41,16 @@ impl<'a> Checker<'a> {
         let warnings = manifest.is_extra().then(|| schema::lint_object(manifest.known_kind(), &manifest.object));
         for warning in warnings.into_iter().flatten() {
             let path = format!("{}{}", manifest.path, warning.path);
-            self.findings.push(ObjectFinding::complete(Diagnostic { path, ..warning }.into()));
+            self.findings.push(ObjectFinding::complete(warning.with_path(path)));
         }
     }
 
     /// Compares a patched object of the database with Kubernetes' schema.
     pub(super) fn check_patched_fields(&mut self, manifest: &Manifest) {
-        for warning in schema::lint_object(manifest.known_kind(), &manifest.object) {
-            let warning = Diagnostic { path: manifest.path.clone(), message: with_field(&warning), ..warning };
-            self.findings.push(ObjectFinding::complete(Finding::from(warning).about(&manifest.kind, &manifest.name)));
+        for mut warning in schema::lint_object(manifest.known_kind(), &manifest.object) {
+            warning.message = with_field(&warning);
+            let warning = warning.with_path(&manifest.path);
+            self.findings.push(ObjectFinding::complete(warning.about(&manifest.kind, &manifest.name)));
         }
     }
 
@@ -112,6 +114,7 @@ impl<'a> Checker<'a> {
             (true, _) | (false, Some(_)) => return,
         };
         self.error(Code::InvalidManifest, manifest, message);
-        self.findings.last_mut().expect("it was just added").finding.field = Some(NAMESPACE_FIELD.to_owned());
+        self.findings.last_mut().expect("it was just added").finding.notes_mut().field =
+            Some(NAMESPACE_FIELD.to_owned());
     }
 }

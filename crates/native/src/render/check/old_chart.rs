@@ -1,6 +1,6 @@
 //! Finds settings that a copy of an older chart ignores. Its templates still render, so nothing else would notice.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::rules::elsewhere::OLD_CHART;
 use rqchart_core::topology::Topology;
 
@@ -17,7 +17,7 @@ pub(super) fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Finding>
         scripts(&own, topology),
         empty_class(&own, topology),
     ];
-    findings.into_iter().flatten().map(|finding| Finding::from(finding).with_rule(&OLD_CHART)).collect()
+    findings.into_iter().flatten().map(|finding| finding.with_rule(&OLD_CHART)).collect()
 }
 
 fn update(files: &str) -> String {
@@ -25,9 +25,9 @@ fn update(files: &str) -> String {
 }
 
 /// Without its uploader, the backup job would succeed and keep nothing.
-fn uploader(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
+fn uploader(manifests: &[&Manifest], topology: &Topology) -> Option<Finding> {
     topology.backup.scheduled.as_ref()?.uploader.as_ref()?;
-    let store = if topology.settings.backup_values.scheduled.s3.is_some() { "s3" } else { "remote" };
+    let store = if topology.settings.backup.scheduled.s3.is_some() { "s3" } else { "remote" };
     let jobs = manifests.iter().filter(|manifest| is_backup_job(manifest));
     let mut containers = jobs.flat_map(|job| PodView::template_of(job).all_containers());
     if containers.any(|container| container.name() == "upload") {
@@ -35,11 +35,11 @@ fn uploader(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> 
     }
     let message = "the chart's backup job has no container \"upload\", so no backup reaches the bucket";
     let hint = update("templates/cronjob-backup.yaml.tera and scripts/");
-    Some(Diagnostic::warning(Code::InvalidManifest, format!("/backup/scheduled/{store}"), message).with_hint(hint))
+    Some(Finding::warning(Code::InvalidManifest, format!("/backup/scheduled/{store}"), message).with_hint(hint))
 }
 
 /// Without the field, a claim gets the cluster's default class, and so a new volume instead of the prepared one.
-fn empty_class(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
+fn empty_class(manifests: &[&Manifest], topology: &Topology) -> Option<Finding> {
     let find = |kind: &str, name: &str| manifests.iter().find(|it| it.is_kind(kind) && it.name == name);
     let mut sets =
         topology.sets().filter(|it| !it.storage.ephemeral && it.storage.storage_class_name.as_deref() == Some(""));
@@ -64,12 +64,12 @@ fn empty_class(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnosti
     })?;
     let message = "the chart drops an empty StorageClass, so the claims would get the cluster's default";
     Some(
-        Diagnostic::error(Code::InvalidManifest, path, message)
+        Finding::error(Code::InvalidManifest, path, message)
             .with_hint(update(&format!("templates/{template}.yaml.tera"))),
     )
 }
 
-fn issuer_group(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
+fn issuer_group(manifests: &[&Manifest], topology: &Topology) -> Option<Finding> {
     const DEFAULT: &str = "cert-manager.io";
     let has_default = |name: &str| {
         let mut all = manifests.iter().filter(|it| it.is_kind("Certificate") && it.name == name);
@@ -79,25 +79,23 @@ fn issuer_group(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnost
     let certificate = certificates.find(|it| it.issuer_group != DEFAULT && has_default(&it.name))?;
     let message =
         format!("the chart ignores the issuer's group, so nothing signs the Certificate {}", certificate.name);
-    Some(
-        Diagnostic::error(Code::InvalidManifest, "/tls", message).with_hint(update("templates/certificates.yaml.tera")),
-    )
+    Some(Finding::error(Code::InvalidManifest, "/tls", message).with_hint(update("templates/certificates.yaml.tera")))
 }
 
-fn pause(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
+fn pause(manifests: &[&Manifest], topology: &Topology) -> Option<Finding> {
     let mut workloads =
         manifests.iter().filter(|it| topology.paused && ["StatefulSet", "Deployment"].contains(&it.known_kind()));
     let is_own = |name: &str| name == topology.names.prune || topology.sets().any(|set| set.name == name);
     let running = workloads.find(|it| is_own(&it.name) && it.as_set().replicas() != 0)?;
     let message = format!("the chart ignores this, so the pods of {} {} keep running", running.kind, running.name);
     let hint = update("templates/statefulset.yaml.tera and templates/deployment-prune.yaml.tera");
-    Some(Diagnostic::error(Code::InvalidManifest, "/paused", message).with_hint(hint))
+    Some(Finding::error(Code::InvalidManifest, "/paused", message).with_hint(hint))
 }
 
 /// An older `upload.sh` would upload unencrypted backups in spite of a key.
-fn scripts(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
+fn scripts(manifests: &[&Manifest], topology: &Topology) -> Option<Finding> {
     let files = manifests.iter().find(|it| it.is_kind("ConfigMap") && it.name == topology.names.scripts)?;
-    let (scheduled, init_sql) = (&topology.settings.backup_values.scheduled, &topology.settings.init_sql);
+    let (scheduled, init_sql) = (&topology.settings.backup.scheduled, &topology.settings.init_sql);
     let lacks = |script: &str, name| !files.object["data"][script].as_str().is_some_and(|text| text.contains(name));
     let setup = if lacks("upload.sh", "/store.sh") { "upload.sh" } else { "store.sh" };
     let needs = [
@@ -107,5 +105,5 @@ fn scripts(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
     ];
     let (_, path, script, _) = needs.into_iter().find(|(is_set, _, script, name)| *is_set && lacks(script, *name))?;
     let message = format!("the chart's {script} ignores this setting");
-    Some(Diagnostic::error(Code::InvalidManifest, path, message).with_hint(update("scripts/")))
+    Some(Finding::error(Code::InvalidManifest, path, message).with_hint(update("scripts/")))
 }

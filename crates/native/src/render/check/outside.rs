@@ -42,7 +42,7 @@ pub(super) struct ExternalNames<'a>(BTreeSet<&'a str>);
 
 impl<'a> ExternalNames<'a> {
     pub(super) fn new(topology: &'a Topology) -> Self {
-        let backup_claim = &topology.settings.backup_values.scheduled.volume.existing_claim;
+        let backup_claim = &topology.settings.backup.scheduled.volume.existing_claim;
         let mut names = Self(topology.access.existing_secrets().into_iter().collect());
         names.0.extend(backup_claim.iter().map(Text::as_str));
         topology.foreign_sources().into_iter().for_each(|source| names.collect("", source));

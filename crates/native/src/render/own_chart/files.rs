@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, printable};
+use rqchart_core::diagnostic::{Code, Finding, printable};
 use rqchart_core::internal::CHART_KEY;
 use rqchart_core::manual::MANUAL;
 use rqchart_core::rules::elsewhere::{
@@ -37,8 +37,8 @@ pub(super) fn outdated_scripts(chart: &Chart) -> Option<Finding> {
              only those: see {MANUAL}/charts.md#turn-a-copy-into-an-extending-chart"
         )
     };
-    let warning = Diagnostic::warning(Code::InvalidManifest, "", message).with_hint(hint);
-    Some(Finding::from(warning).with_rule(&OUTDATED_SCRIPTS))
+    let warning = Finding::warning(Code::InvalidManifest, "", message).with_hint(hint);
+    Some(warning.with_rule(&OUTDATED_SCRIPTS))
 }
 
 pub(super) fn dependencies(chart: &Chart) -> Option<Finding> {
@@ -53,8 +53,8 @@ pub(super) fn dependencies(chart: &Chart) -> Option<Finding> {
         "keep the dependencies in a Helm chart, and let Helm render it: `{PIPELINE}`. Or export this chart for an \
          umbrella chart: see {MANUAL}/helm.md#flux-and-umbrella-charts"
     );
-    let warning = Diagnostic { location, ..Diagnostic::warning(Code::UnusedValue, "", message).with_hint(hint) };
-    Some(Finding::from(warning).with_rule(&CHART_DEPENDENCIES))
+    let warning = Finding::warning(Code::UnusedValue, "", message).with_hint(hint).with_location(location);
+    Some(warning.with_rule(&CHART_DEPENDENCIES))
 }
 
 /// Returns an error if the chart's `values.yaml` names a chart.
@@ -84,9 +84,9 @@ pub(super) fn ignored_fields(chart: &Chart) -> Vec<Finding> {
         let value = &description.values()[field];
         // A copy has the built-in chart's fields.
         let is_set = !value.is_null() && value != false && *value != built_in.values()[field];
-        let warning = Diagnostic::warning(Code::UnusedValue, "", format!("rqchart ignores {field}, {effect}"));
-        let located = Diagnostic { location: description.locate_key(&format!("/{field}")), ..warning.with_hint(hint) };
-        is_set.then(|| Finding::from(located).with_rule(&IGNORED_CHART_FIELD))
+        let warning = Finding::warning(Code::UnusedValue, "", format!("rqchart ignores {field}, {effect}"));
+        let located = warning.with_hint(hint).with_location(description.locate_key(&format!("/{field}")));
+        is_set.then(|| located.with_rule(&IGNORED_CHART_FIELD))
     };
     fields.into_iter().filter_map(warning).collect()
 }
@@ -109,7 +109,7 @@ pub(super) fn unused(chart: &Chart) -> Vec<Finding> {
             paths.len().checked_sub(MAX_NAMED).filter(|count| *count > 0).map(|count| format!(", and {count} more"));
         let names = printable(&paths[..paths.len().min(MAX_NAMED)].join(", "));
         let message = format!("{cause}: {names}{}", more.unwrap_or_default());
-        Finding::from(Diagnostic::warning(Code::UnusedValue, "", message).with_hint(hint)).with_rule(&UNUSED_FILE)
+        Finding::warning(Code::UnusedValue, "", message).with_hint(hint).with_rule(&UNUSED_FILE)
     };
     groups.into_iter().map(warning).collect()
 }
@@ -127,8 +127,8 @@ pub(super) fn unreached_throw(chart: &Chart) -> Option<Finding> {
     })?;
     let is_included = ['"', '\''].iter().any(|quote| chart.templates_contain(&format!("{SHARED_TEMPLATE}{quote}")));
     let message = "this `throw` never runs: _shared.tera is rendered only if a template reads a field of `shared`";
-    let warning = Diagnostic::warning(Code::UnusedValue, "", message).with_hint("move the check into another template");
-    (!is_included).then(|| Finding::from(warning.with_location(part.location())).with_rule(&UNUSED_FILE))
+    let warning = Finding::warning(Code::UnusedValue, "", message).with_hint("move the check into another template");
+    (!is_included).then(|| warning.with_location(part.location()).with_rule(&UNUSED_FILE))
 }
 
 /// Returns why a file is unused, and a hint.
@@ -174,7 +174,7 @@ pub(super) fn conditions(chart: &Chart) -> Vec<Finding> {
             if findings.len() < MAX_NAMED {
                 let location =
                     values::locate_bytes(&format!("{CHART_FILE}templates/{name}"), text, at..at + 1 + comment.len());
-                findings.push(Finding::from(warning.with_location(location)).with_rule(&UNUSED_CONDITION));
+                findings.push(warning.with_location(location).with_rule(&UNUSED_CONDITION));
             }
         }
     }
@@ -182,7 +182,7 @@ pub(super) fn conditions(chart: &Chart) -> Vec<Finding> {
 }
 
 /// `used` is the exact text that rendering looks up, if this comment is the template's condition.
-fn condition_warning(subject: &str, used: Option<&str>) -> Option<Diagnostic> {
+fn condition_warning(subject: &str, used: Option<&str>) -> Option<Finding> {
     let message = match used {
         Some(path) if condition::is_path(path) => return None,
         Some(_) => "`when:` takes one name and no expression, so this template is never rendered",
@@ -195,5 +195,5 @@ fn condition_warning(subject: &str, used: Option<&str>) -> Option<Diagnostic> {
     } else {
         condition::hint_for_expression(&printable(subject))
     };
-    Some(Diagnostic::warning(Code::UnusedValue, "", message).with_hint(hint))
+    Some(Finding::warning(Code::UnusedValue, "", message).with_hint(hint))
 }

@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Location};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Finding, Location};
 use rqchart_core::rules::elsewhere::INCLUDE_INDENT;
 
 use super::tags::{self, Part};
@@ -36,8 +37,8 @@ impl WrongInclude {
             Fault::Indentation => format!("the lines of {} don't get the indentation of this place", self.included),
             Fault::LastLineBreak => format!("the last line break of {} splits this line", self.included),
         };
-        let warning = Diagnostic::warning(Code::InvalidManifest, "", message).with_hint(&self.hint);
-        Finding::from(warning.with_location(self.location.clone())).with_rule(&INCLUDE_INDENT).without_values()
+        let warning = Finding::warning(Code::InvalidManifest, "", message).with_hint(&self.hint);
+        warning.with_location(self.location.clone()).with_rule(&INCLUDE_INDENT).without_values()
     }
 }
 

@@ -17,7 +17,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Rule, Severity};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Finding, Rule, Severity};
 use rqchart_core::internal::CustomSchema;
 
 use super::tags::Part;
@@ -55,8 +56,8 @@ impl Remark {
 }
 
 fn warning(part: &Part<'_>, rule: &'static Rule, message: &str, hint: &str) -> Finding {
-    let warning = Diagnostic::warning(Code::InvalidManifest, "", message).with_hint(hint);
-    Finding::from(warning.with_location(part.location())).with_rule(rule).without_values()
+    let warning = Finding::warning(Code::InvalidManifest, "", message).with_hint(hint);
+    warning.with_location(part.location()).with_rule(rule).without_values()
 }
 
 /// A scalar of the output, with its values.

@@ -1,5 +1,6 @@
 //! Finds a chart's own values that are written as in Helm, without the key `custom`.
 
+use rqchart_core::diagnostic::FindingExt as _;
 use rqchart_core::diagnostic::{Code, Correction, Finding, dotted};
 use rqchart_core::internal::{CUSTOM, CustomSchema};
 use rqchart_core::schema::Reference;
@@ -20,6 +21,6 @@ pub(super) fn correct(mistakes: &mut [Finding], values: &Value, schema: &CustomS
         }
         mistake.hint = Some(hint);
         mistake.correction = Some(Correction::Move(place));
-        mistake.quotes_no_value = true;
+        mistake.notes_mut().quotes_no_value = true;
     }
 }

@@ -1,6 +1,7 @@
 //! Renders `templates/NOTES.txt`. It is text for people, so its values are written as they are, and a mistake in it is only a warning.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, printable};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Finding, printable};
 use rqchart_core::rules::elsewhere::UNUSED_FILE;
 
 use super::helm;
@@ -43,9 +44,9 @@ pub(super) fn render(job: Job<'_>, rewriting: &Rewriting) -> Result<Option<Strin
             None => (error.to_string().lines().take(2).map(str::trim).collect::<Vec<_>>().join(" "), None),
         },
     };
-    let mut warning = Diagnostic::warning(Code::UnusedValue, "", format!("templates/{name} isn't printed: {reason}"));
+    let mut warning = Finding::warning(Code::UnusedValue, "", format!("templates/{name} isn't printed: {reason}"));
     if let Some((part, hint)) = mistake {
         warning = warning.with_location(part.location()).with_hint(hint);
     }
-    Err(Box::new(Finding::from(warning).with_rule(&UNUSED_FILE).without_values()))
+    Err(Box::new(warning.with_rule(&UNUSED_FILE).without_values()))
 }

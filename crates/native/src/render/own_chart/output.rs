@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::schema;
 
 use super::includes::{self, WrongInclude};
@@ -23,16 +24,16 @@ const PUNCTUATION: [char; 9] = ['"', '\'', '{', '}', '[', ']', ',', ':', '\t'];
 
 /// Adds the place in the template and the rendered lines to an error, if the document isn't valid YAML.
 pub(super) fn explain_invalid(
-    error: Diagnostic,
+    error: Finding,
     document: &Document,
     chart: &Chart,
     includes: &[WrongInclude],
     trace: Option<&Trace<'_>>,
 ) -> Finding {
-    let mut finding = Finding::from(error);
-    finding.subject = Some(document.template.clone());
+    let mut finding = error;
+    finding.notes_mut().subject = Some(document.template.clone());
     let read = values::document("", &document.text);
-    let fault = read.diagnostics().first().filter(|_| document.path.is_empty());
+    let fault = read.findings().first().filter(|_| document.path.is_empty());
     let Some((fault, line)) = fault.and_then(|fault| Some((fault, fault.location.as_ref()?.line))) else {
         return finding;
     };
@@ -114,7 +115,9 @@ pub(super) fn locate_missing_namespace<'t>(
         return;
     }
     let is_its = |it: &&mut Finding| {
-        it.field.as_deref() == Some(NAMESPACE_FIELD) && it.subject.as_ref() == Some(&manifest.name) && it.hint.is_none()
+        it.notes().field.as_deref() == Some(NAMESPACE_FIELD)
+            && it.notes().subject.as_ref() == Some(&manifest.name)
+            && it.hint.is_none()
     };
     let Some(finding) = findings.iter_mut().find(is_its) else { return };
     let line = values::document("", &document.text).locate_key("/metadata").map(|at| at.line);
@@ -143,16 +146,15 @@ pub(super) fn check_fields<'t>(
         return Vec::new();
     }
     let read = values::document("", &document.text);
-    let located = |warning: Diagnostic| {
+    let located = |mut warning: Finding| {
         let line = read.locate_key(&warning.path).filter(|_| document.path.is_empty()).map(|at| at.line);
         let location = line.and_then(|line| trace()?.origin(document, line)).map(|(part, _)| part.location());
-        let mut message = with_field(&warning);
+        warning.message = with_field(&warning);
         if location.is_none() {
-            message.push_str(&format!(" ({})", document.template));
+            warning.message.push_str(&format!(" ({})", document.template));
         }
-        let mut finding = Finding::from(Diagnostic { path: String::new(), location, message, ..warning });
-        finding.field = Some(warning.path);
-        finding.about(&manifest.kind, &manifest.name)
+        warning.notes_mut().field = Some(std::mem::take(&mut warning.path));
+        warning.with_location(location).about(&manifest.kind, &manifest.name)
     };
     warnings.into_iter().take(rqchart_core::diagnostic::MAX_FINDINGS).map(located).collect()
 }

@@ -8,7 +8,8 @@ mod container;
 
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Severity, is_within};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Finding, Severity, is_within};
 use rqchart_core::settings::{Patch, Text};
 use rqchart_core::topology::Topology;
 use serde_json::Value;
@@ -120,8 +121,10 @@ pub(super) fn check(
         violations.extend(check_scripts_volume(before, after, topology));
     }
     let finding = |Violation { severity, field, message, hint }| {
-        let finding = Diagnostic::error(Code::PatchIdentity, source_path(patch, patch_path, field), message);
-        Finding::from(Diagnostic { severity, hint, ..finding }).about(kind, name)
+        let mut finding = Finding::error(Code::PatchIdentity, source_path(patch, patch_path, field), message);
+        finding.severity = severity;
+        finding.hint = hint;
+        finding.about(kind, name)
     };
     violations.into_iter().map(finding).collect()
 }

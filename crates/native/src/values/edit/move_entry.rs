@@ -49,7 +49,7 @@ pub fn move_then<R>(
     let collection = expected.pointer_mut(&parent_path).ok_or_else(|| no_entry(path))?;
     move_value(collection, from, &to, path)?;
     if let Some(new) = move_text(&Tree::parse(bare)?, &parent, from, &to)
-        && let Some(after) = read_expected(name, &new, &expected, before.diagnostics().len())
+        && let Some(after) = read_expected(name, &new, &expected, before.findings().len())
     {
         return Ok(then(&format!("{mark}{new}"), &after));
     }

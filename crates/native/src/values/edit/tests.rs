@@ -299,7 +299,7 @@ proptest! {
         text in document(), choices in vec(any::<u8>(), 1..4), value in any_json(), is_set in any::<bool>(),
     ) {
         let old = read("", &text).unwrap();
-        prop_assert!(old.diagnostics().is_empty(), "{}", text);
+        prop_assert!(old.findings().is_empty(), "{}", text);
         let old = old.into_values();
         let keys = choose_keys(&old, &choices);
         let path = change::path(&keys);

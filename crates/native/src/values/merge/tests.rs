@@ -7,7 +7,7 @@ fn file<'a>(name: &'a str, text: &'a str) -> Layer<'a> {
 }
 
 fn codes(merged: &Merged<'_>) -> Vec<String> {
-    merged.diagnostics().iter().map(|finding| format!("{} {}", finding.code, finding.path)).collect()
+    merged.findings().iter().map(|finding| format!("{} {}", finding.code, finding.path)).collect()
 }
 
 #[test]
@@ -60,12 +60,12 @@ fn a_mapping_clashes_with_other_types() {
     let layers = [file("1.yaml", "a:\n  b: {c: 1}"), file("2.yaml", "a: {b: x}")];
     let merged = merge(&layers);
     assert_eq!(
-        merged.diagnostics()[0].to_string(),
+        merged.findings()[0].to_string(),
         "error[scalar-over-map]: a.b: text would replace a mapping from 1.yaml:2:6 \
          (change one of them, or set it to null in a layer between them)"
     );
     assert_eq!(
-        merged.diagnostics()[0].location.as_ref().map(|location| (&*location.source, location.column)),
+        merged.findings()[0].location.as_ref().map(|location| (&*location.source, location.column)),
         Some(("2.yaml", 8))
     );
     let layers = [file("1.yaml", "a: {b: 1}\n---\na: null"), file("2.yaml", "a: 1")];
@@ -94,7 +94,7 @@ fn one_wrong_flag_does_not_stop_the_others() {
     let merged = merge(&[Layer::Set("a=1,b"), Layer::Set("c=1"), Layer::SetString("=")]);
     assert_eq!(merged.values(), &json!({"a": 1, "c": 1}));
     let sources: Vec<_> = merged
-        .diagnostics()
+        .findings()
         .iter()
         .filter_map(|finding| finding.location.as_ref())
         .map(|location| &*location.source)

@@ -8,11 +8,11 @@ fn set(argument: &str) -> Merged<'_> {
 
 /// Writes findings as `column code path: message`.
 fn brief(merged: &Merged<'_>) -> Vec<String> {
-    let brief = |finding: &rqchart_core::diagnostic::Diagnostic| {
+    let brief = |finding: &rqchart_core::diagnostic::Finding| {
         let column = finding.location.as_ref().map_or(0, |location| location.column);
         format!("{column} {} {}: {}", finding.code, finding.path, finding.message)
     };
-    merged.diagnostics().iter().map(brief).collect()
+    merged.findings().iter().map(brief).collect()
 }
 
 #[test]

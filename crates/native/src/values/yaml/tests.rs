@@ -1,4 +1,4 @@
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 use serde_json::json;
 
 use crate::values::{Layer, Merged, merge};
@@ -10,12 +10,12 @@ fn file(text: &str) -> Merged<'_> {
 }
 
 /// Writes findings as `line:column code path`.
-fn brief(diagnostics: &[Diagnostic]) -> Vec<String> {
-    let brief = |finding: &Diagnostic| {
+fn brief(findings: &[Finding]) -> Vec<String> {
+    let brief = |finding: &Finding| {
         let position = finding.location.as_ref().map(|location| format!("{}:{}", location.line, location.column));
         format!("{} {} {}", position.unwrap_or_default(), finding.code, finding.path)
     };
-    diagnostics.iter().map(brief).collect()
+    findings.iter().map(brief).collect()
 }
 
 #[test]
@@ -47,7 +47,7 @@ fn values() {
     ];
     for (text, expected) in cases {
         let merged = file(text);
-        assert_eq!(brief(merged.diagnostics()), [""; 0], "{text:?}");
+        assert_eq!(brief(merged.findings()), [""; 0], "{text:?}");
         assert_eq!(merged.values().to_string(), expected.to_string(), "{text:?}");
     }
 }
@@ -69,7 +69,7 @@ fn anchors_aliases_and_merge_keys() {
     ];
     for (text, expected) in cases {
         let merged = file(text);
-        assert_eq!(brief(merged.diagnostics()), [""; 0], "{text:?}");
+        assert_eq!(brief(merged.findings()), [""; 0], "{text:?}");
         assert_eq!(merged.values(), &expected, "{text:?}");
     }
 }
@@ -79,7 +79,7 @@ fn tags() {
     let text = "a: !!str 012\nb: !!int \"3\"\nc: !!float 3\nd: !!null ''\ne: !!bool true\nf: ! yes\n\
                 g: !!map {}\nh: !!seq []\ni: !!str\nj: !<tag:yaml.org,2002:str> 1\n";
     let merged = file(text);
-    assert_eq!(brief(merged.diagnostics()), [""; 0]);
+    assert_eq!(brief(merged.findings()), [""; 0]);
     let expected = json!({
         "a": "012", "b": 3, "c": 3.0, "d": null, "e": true, "f": "yes", "g": {}, "h": [], "i": "", "j": "1"
     });
@@ -124,28 +124,28 @@ fn findings() {
         ("a:\n\t- 1", &["2:2 yaml-syntax "]),
     ];
     for (text, expected) in cases {
-        assert_eq!(brief(file(text).diagnostics()), expected, "{text:?}");
+        assert_eq!(brief(file(text).findings()), expected, "{text:?}");
     }
 }
 
 #[test]
 fn reading_continues_after_a_finding_and_stops_at_a_syntax_error() {
     let merged = file("a: yes\na: 2\nb: 3\n");
-    assert_eq!((merged.values(), merged.diagnostics().len()), (&json!({"a": 2, "b": 3}), 2));
+    assert_eq!((merged.values(), merged.findings().len()), (&json!({"a": 2, "b": 3}), 2));
     let merged = file("a: 1\n---\nb: [\n");
-    assert_eq!((merged.values(), merged.diagnostics().len()), (&json!({"a": 1}), 1));
+    assert_eq!((merged.values(), merged.findings().len()), (&json!({"a": 1}), 1));
 }
 
 #[test]
 fn a_duplicate_key_has_the_line_of_the_first_one() {
     let merged = file("a: 1\n\na: 2\n");
-    assert_eq!(merged.diagnostics()[0].message, "`a` is set already in line 1");
+    assert_eq!(merged.findings()[0].message, "`a` is set already in line 1");
 }
 
 #[test]
 fn nesting_has_a_limit() {
     let flow = |depth: usize| format!("a: {}{}", "[".repeat(depth), "]".repeat(depth));
-    assert_eq!(brief(file(&flow(MAX_DEPTH - 1)).diagnostics()), [""; 0]);
+    assert_eq!(brief(file(&flow(MAX_DEPTH - 1)).findings()), [""; 0]);
     let hostile = [
         flow(MAX_DEPTH),
         flow(20_000),
@@ -157,7 +157,7 @@ fn nesting_has_a_limit() {
         (0..2_000).fold(String::new(), |text, depth| text + &" ".repeat(depth) + "a:\n"),
     ];
     for text in hostile {
-        let codes = brief(file(&text).diagnostics());
+        let codes = brief(file(&text).findings());
         assert!(codes.len() == 1 && codes[0].contains("yaml-"), "{codes:?}");
     }
 }
@@ -169,14 +169,14 @@ fn aliases_have_a_limit() {
         format!("{text}a{}: &a{} [{aliases}]\n", level + 1, level + 1)
     };
     let bomb = (0..9).fold("a0: &a0 [x, x, x]\n".to_owned(), line);
-    assert!(brief(file(&bomb).diagnostics())[0].contains("yaml-limit"));
+    assert!(brief(file(&bomb).findings())[0].contains("yaml-limit"));
 
     let chain = (0..200)
         .fold("a0: &a0 []\n".to_owned(), |text, level| format!("{text}a{}: &a{} [*a{level}]\n", level + 1, level + 1));
-    assert!(brief(file(&chain).diagnostics())[0].contains("yaml-limit"));
+    assert!(brief(file(&chain).findings())[0].contains("yaml-limit"));
 
     let long = format!("a: &a \"{}\"\nb: [{}*a]\n", "x".repeat(1_000_000), "*a, ".repeat(1_000));
-    assert!(brief(file(&long).diagnostics())[0].contains("yaml-limit"));
+    assert!(brief(file(&long).findings())[0].contains("yaml-limit"));
 }
 
 #[test]
@@ -217,7 +217,7 @@ fn long_keys_can_be_read_back() {
             for object in [serde_json::json!({ &key: value, "z": 1 }), serde_json::json!([{ &key: value, "z": 1 }])] {
                 let text = crate::yaml_document(&serde_json::json!({ "a": object }));
                 let read = crate::values::file("t", text.as_bytes());
-                assert_eq!(read.diagnostics(), [], "{}", key.len());
+                assert_eq!(read.findings(), [], "{}", key.len());
                 assert_eq!(read.values()["a"], object);
                 assert_eq!(serde_yaml::from_str::<serde_json::Value>(&text).unwrap()["a"], object);
             }

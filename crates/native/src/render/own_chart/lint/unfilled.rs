@@ -2,7 +2,7 @@
 //!
 //! The templates are rendered again, with another number of spaces after the braces in each such value. `tpl` ignores these spaces.
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::internal::CUSTOM;
 use rqchart_core::rules::elsewhere::HELM_TEMPLATE;
 
@@ -75,5 +75,5 @@ fn find_variable<'t>(path: &str, text: &'t str, is_known: &dyn Fn(&str) -> bool)
 fn warning(path: &str) -> Finding {
     let message = "the variable in this value stays text, because a template writes the value without the filter tpl";
     let hint = r#"write the text itself, or add | tpl in the template. With tpl, write {{ "{{" }} for braces that another program reads"#;
-    Finding::from(Diagnostic::warning(Code::InvalidValue, path, message).with_hint(hint)).with_rule(&HELM_TEMPLATE)
+    Finding::warning(Code::InvalidValue, path, message).with_hint(hint).with_rule(&HELM_TEMPLATE)
 }

@@ -3,7 +3,8 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Location, Rule, dotted, pointer_keys};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Finding, Location, Rule, dotted, pointer_keys};
 use rqchart_core::internal::{CUSTOM, CustomSchema};
 use rqchart_core::rules::elsewhere::{DROPPED_KEY, LOST_DIGITS, REMOVED_DEFAULTS};
 use serde_json::Value;
@@ -60,8 +61,8 @@ pub(crate) fn keys_without_values(merged: &Merged<'_>, chart: &Chart, reason: &s
 }
 
 fn warning(rule: &'static Rule, path: &str, location: Option<Location>, message: &str, hint: &str) -> Finding {
-    let warning = Diagnostic { location, ..Diagnostic::warning(Code::InvalidValue, path, message).with_hint(hint) };
-    Finding::from(warning).with_rule(rule).without_values()
+    let warning = Finding::warning(Code::InvalidValue, path, message).with_hint(hint).with_location(location);
+    warning.with_rule(rule).without_values()
 }
 
 /// Helm keeps a chart's defaults for an empty file. It also keeps those of a mapping that one layer empties, and a later one fills.

@@ -176,7 +176,7 @@ fn without_values(draft: &str, recording: &Recording) -> Filled {
         Some(format!("VALUE{count}"))
     });
     let mut mistakes = misplaced_collections(draft, recording);
-    if values::document("", &text).diagnostics().is_empty() {
+    if values::document("", &text).findings().is_empty() {
         mistakes.extend(recording.first_site(draft).map(|site| (site, Mistake::NotInScalar)));
     }
     Filled { text, mistakes, edits: Vec::new() }

@@ -259,5 +259,5 @@ pub(crate) fn needs_quotes(text: &str) -> bool {
     let entry = format!("key: {text}");
     let read = values::document("", &entry);
     let value = &read.values()["key"];
-    !read.diagnostics().is_empty() || value.as_str().map_or_else(|| value.to_string(), str::to_owned) != text
+    !read.findings().is_empty() || value.as_str().map_or_else(|| value.to_string(), str::to_owned) != text
 }

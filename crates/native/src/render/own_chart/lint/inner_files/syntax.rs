@@ -4,7 +4,8 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, pointer, printable};
+use rqchart_core::diagnostic::FindingExt as _;
+use rqchart_core::diagnostic::{Code, Finding, pointer, printable};
 use rqchart_core::rules::elsewhere::INVALID_FILE;
 use rqchart_yaml::scanner;
 use saphyr_parser::{Event, ScalarStyle};
@@ -60,9 +61,8 @@ pub(super) fn check(
                 at.and_then(|at| (*trace).as_ref()?.origin(document, at.line)).map(|(part, _)| part.location());
             let template = if location.is_none() { format!(" ({})", document.template) } else { String::new() };
             let message = printable(&format!("line {line} of the rendered {key}{template} {problem}"));
-            let warning =
-                Diagnostic { location, ..Diagnostic::warning(Code::InvalidManifest, "", message).with_hint(hint) };
-            findings.push(Finding::from(warning).with_rule(&INVALID_FILE).without_values());
+            let warning = Finding::warning(Code::InvalidManifest, "", message).with_hint(hint).with_location(location);
+            findings.push(warning.with_rule(&INVALID_FILE).without_values());
         }
     }
     findings
