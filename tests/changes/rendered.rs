@@ -3,7 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use rqchart::{Manifest, objects};
+use rqchart::Manifest;
+use rqchart::internal::objects;
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::workload::client::Client;
 use rqchart_tests::workload::namespace::Namespace;

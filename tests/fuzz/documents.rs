@@ -6,10 +6,11 @@ use std::sync::LazyLock;
 use flate2::Compression;
 use flate2::read::{DeflateEncoder, GzEncoder};
 use rqchart::cluster::{self, Clusters};
+use rqchart::internal::{chart::archive, input, objects, requirements};
 use rqchart::plan::{Sources, plan, text};
 use rqchart::rqchart_core::release::ApiVersions;
 use rqchart::rqchart_core::simulate::Simulator;
-use rqchart::{Chart, Manifest, Manifests, Renderer, Target, archive, check, input, objects, requirements, values};
+use rqchart::{Chart, Manifest, Manifests, Renderer, Target, check, values};
 
 pub(crate) static DEFAULTS: LazyLock<Manifests> =
     LazyLock::new(|| rqchart::render("", &Target::default()).expect("the defaults are valid"));
@@ -42,7 +43,7 @@ pub(crate) fn function(_: &[u8], [yaml, ..]: [&str; 4]) {
 
 /// A link that opens can be shared, and opens again. The input is a link, or the JSON in one.
 pub(crate) fn link(bytes: &[u8], [text, ..]: [&str; 4]) {
-    use rqchart::link::{open, packed, scenario, share};
+    use rqchart::internal::link::{open, packed, scenario, share};
     let _ = scenario(text);
     let link = if text.starts_with('{') {
         packed(text, &read_all(DeflateEncoder::new(bytes, Compression::none())))

@@ -1,6 +1,7 @@
 //! Valid inputs, from which the fuzzer begins. NULs separate the parts of an input.
 
-use rqchart::{Target, chart, link, yaml_document};
+use rqchart::Target;
+use rqchart::internal::{chart, link, yaml_document};
 use serde_json::json;
 
 use crate::documents::DEFAULTS;

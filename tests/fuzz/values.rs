@@ -1,9 +1,10 @@
 //! Targets for values: files, flags, edits, and the texts in settings.
 
-use rqchart::import::helm;
-use rqchart::rqchart_core::diagnostic::pointer;
-use rqchart::values::{self, Layer, Merged};
-use rqchart::{Target, yaml_document};
+use rqchart::Target;
+use rqchart::internal::import::helm;
+use rqchart::internal::values::{self, Layer, Merged};
+use rqchart::internal::yaml_document;
+use rqchart::rqchart_core::internal::diagnostic::pointer;
 use serde_json::{Value, json};
 
 fn read(text: &str) -> Merged<'_> {

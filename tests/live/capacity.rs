@@ -1,6 +1,6 @@
 //! Compares the model of capacity with rqlited, on volumes that enforce their size.
 
-use rqchart_core::capacity::{Resource, gibibytes};
+use rqchart_core::internal::capacity::{Resource, gibibytes};
 use rqchart_tests::advice::line_from;
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::workload::checks::require;

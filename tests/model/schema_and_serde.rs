@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 
 use jsonschema::Validator;
 use proptest::prelude::*;
-use rqchart_core::schema::{self, Dialect};
+use rqchart_core::internal::schema::{self, Dialect};
 use rqchart_tests::sample::{sample, sample_size};
 use serde_json::{Value, json};
 

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use rqchart_core::release::{KubeVersion, Release};
-use rqchart_core::schema;
-use rqchart_core::simulate::{
+use rqchart_core::internal::simulate::SimulatorExt as _;
+use rqchart_core::internal::simulate::{
     Action, Behaviour, EmptyDisks, Ends, Founding, Readiness, Scenario, ScenarioStep, Simulator, Trace, Verdict,
     builtin, check, permanent_faults, read,
 };
+use rqchart_core::release::{KubeVersion, Release};
+use rqchart_core::schema;
 use rqchart_core::topology::Topology;
 use rqchart_tests::version;
 use serde_json::{Value, json};
@@ -292,7 +293,7 @@ fn ends(trace: &Trace, action: Action) -> Vec<(u64, Option<&str>)> {
 
 #[test]
 fn a_fault_ends_with_the_last_step_that_causes_it() {
-    for action in Action::ALL.into_iter().filter(|action| action.lasts()) {
+    for action in Action::ALL.iter().copied().filter(|action| action.lasts()) {
         let (which, pod): (&[&str], _) =
             if action == Action::Quiet { (&[], None) } else { (&["rqdb-2"], Some("rqdb-2")) };
         for (first, second) in [(5, 30), (30, 5), (5, 5), (3, 30)] {
@@ -436,8 +437,11 @@ fn a_quorum_is_a_majority_of_the_present_voters() {
 
 #[test]
 fn the_reader_pool_has_its_own_limit_of_pods() {
-    let scale =
-        |which: &str, replicas: u32| ScenarioStep { which: vec![which.to_owned()], ..ScenarioStep::scale(1, replicas) };
+    let scale = |which: &str, replicas: u32| {
+        let mut step = ScenarioStep::scale(1, replicas);
+        step.which = vec![which.to_owned()];
+        step
+    };
     let simulator = |replicas: u32, readers: u32| {
         Simulator::of(&topology(&json!({ "replicas": replicas, "readers": { "replicas": readers } })))
     };

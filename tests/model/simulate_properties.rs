@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
+use rqchart_core::internal::simulate::{
+    Action, Ends, Scenario, ScenarioStep, Simulator, Trace, Verdict, single_faults,
+};
 use rqchart_core::release::{KubeVersion, Release};
-use rqchart_core::simulate::{Action, Ends, Scenario, ScenarioStep, Simulator, Trace, Verdict, single_faults};
 use rqchart_core::topology::Topology;
 use rqchart_core::{rules, schema};
 use rqchart_tests::sample::sample_size;

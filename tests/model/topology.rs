@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 
 use proptest::prelude::*;
+use rqchart_core::internal::quorum;
+use rqchart_core::internal::topology::{Amount, Role, Topology};
 use rqchart_core::release::{KubeVersion, Release};
+use rqchart_core::rules;
 use rqchart_core::schema;
-use rqchart_core::topology::{Amount, Role, Topology};
-use rqchart_core::{quorum, rules};
 use rqchart_tests::sample::sample_size;
 use rqchart_tests::version;
 use serde_json::{Value, json};
@@ -44,8 +45,8 @@ proptest! {
         added in 0..100_u32,
         max_voters in 1..=31_u32,
     ) {
-        let before = resolved(&sizes(fewer, max_voters), "rqdb").voters.members;
-        let after = resolved(&sizes(fewer + added, max_voters), "rqdb").voters.members;
+        let before = resolved(&sizes(fewer, max_voters), "rqdb").voters.members.clone();
+        let after = resolved(&sizes(fewer + added, max_voters), "rqdb").voters.members.clone();
         prop_assert_eq!(&before[..], &after[..before.len()]);
     }
 

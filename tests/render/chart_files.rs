@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use rqchart::chart;
+use rqchart::internal::chart;
 use rqchart::values::{self, Layer};
 use rqchart_core::schema;
 use rqchart_core::settings::Values;

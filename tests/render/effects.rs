@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-use rqchart_core::schema::{self, Dialect, Reference};
+use rqchart_core::internal::schema::{self, Dialect, Reference};
 use rqchart_tests::sample::sample;
 use serde_json::{Value, json};
 

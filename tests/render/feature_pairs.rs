@@ -1,10 +1,10 @@
 //! Lints and imports each pair of features.
 
-use rqchart::import::manifests::convert;
+use rqchart::internal::import::manifests::convert;
 use rqchart::{Target, render};
-use rqchart_core::diagnostic::{Finding, dotted, is_within};
-use rqchart_core::features::{FEATURES, Feature, WITHOUT_FEATURE, describe, pairs, sample_values};
-use rqchart_core::schema;
+use rqchart_core::internal::diagnostic::{Finding, dotted, is_within};
+use rqchart_core::internal::features::{FEATURES, Feature, WITHOUT_FEATURE, describe, pairs, sample_values};
+use rqchart_core::internal::schema;
 use rqchart_tests::cache::Cache;
 use rqchart_tests::sample::sample;
 use serde_json::Value;

@@ -6,11 +6,11 @@ mod from_schema;
 
 use proptest::strategy::{Strategy as _, ValueTree as _};
 use proptest::test_runner::TestRunner;
-use rqchart::objects;
-use rqchart_core::diagnostic::{Code, pointer_keys};
+use rqchart::internal::objects;
+use rqchart_core::internal::diagnostic::{Code, pointer_keys};
+use rqchart_core::internal::schema;
+use rqchart_core::internal::topology::OPTIONAL_APIS;
 use rqchart_core::release::Release;
-use rqchart_core::schema;
-use rqchart_core::topology::OPTIONAL_APIS;
 use rqchart_tests::cache::Cache;
 use rqchart_tests::sample::{is_quick, sample_size};
 use rqchart_tests::skip::skip;

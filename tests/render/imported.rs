@@ -1,7 +1,8 @@
 //! Derives values from rendered manifests, and renders them again.
 
-use rqchart::import::manifests::convert;
-use rqchart::{Target, chart, objects, values};
+use rqchart::internal::import::manifests::convert;
+use rqchart::internal::{chart, objects};
+use rqchart::{Target, values};
 use rqchart_tests::sample::{is_quick, sample};
 use serde_json::Value;
 

@@ -59,6 +59,6 @@ fn objects(values: &Value) -> Option<Vec<Manifest>> {
     KNOWN.get(values, || {
         rqchart_core::schema::read(values).ok()?;
         let documents = render(values, &release("shop", "default")).documents;
-        (!documents.is_empty()).then(|| rqchart::objects::parse(&documents).unwrap())
+        (!documents.is_empty()).then(|| rqchart::internal::objects::parse(&documents).unwrap())
     })
 }

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use rqchart::chart::embedded_file;
-use rqchart_core::metrics::METRICS;
-use rqchart_core::topology::ALERTS;
+use rqchart::internal::chart::embedded_file;
+use rqchart_core::internal::metrics::METRICS;
+use rqchart_core::internal::topology::ALERTS;
 use serde_json::{Value, json};
 
 use crate::{release, render};
@@ -30,7 +30,7 @@ fn rules() -> Vec<Value> {
         "tls": { "node": { "issuer": { "name": "ca" } } },
     });
     let documents = render(&values, &release("rqdb", "default")).documents;
-    let manifests = rqchart::objects::parse(&documents).unwrap();
+    let manifests = rqchart::internal::objects::parse(&documents).unwrap();
     let rule = manifests.iter().find(|manifest| manifest.kind == "PrometheusRule").unwrap();
     rule.object.pointer("/spec/groups/0/rules").unwrap().as_array().unwrap().clone()
 }

@@ -2,9 +2,10 @@
 
 use std::process::Command;
 
-use rqchart::{Manifest, objects};
-use rqchart_core::quorum::tolerated_losses;
-use rqchart_core::rqlited::Version;
+use rqchart::Manifest;
+use rqchart::internal::objects;
+use rqchart_core::internal::quorum::tolerated_losses;
+use rqchart_core::internal::rqlited::Version;
 use rqchart_tests::programs;
 use rqchart_tests::skip::or_skip;
 use serde_json::{Value, json};

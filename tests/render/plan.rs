@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use rqchart::Manifest;
-use rqchart::plan::{plan, state, text};
-use rqchart_core::plan::{ConsequenceKind, Fate, Plan, PlanVerdict, SetRole, Sources};
+use rqchart::internal::plan::{plan, state, text};
+use rqchart_core::internal::plan::{ConsequenceKind, Fate, Plan, PlanVerdict, SetRole, Sources};
 use rqchart_tests::sample::{is_quick, sample};
 use serde_json::Value;
 
@@ -100,7 +100,7 @@ fn the_state_of_manifests_matches_the_topology() {
     for case in golden::cases() {
         let rendering = case.render();
         let Some(topology) = rendering.topology.filter(|_| !rendering.documents.is_empty()) else { continue };
-        let state = state(&rqchart::objects::parse(&rendering.documents).unwrap());
+        let state = state(&rqchart::internal::objects::parse(&rendering.documents).unwrap());
         assert_eq!(state.sets.len(), topology.sets().count(), "{}", case.name);
         for (read, set) in
             state.sets.iter().map(|read| (read, topology.sets().find(|set| set.name == read.name).unwrap()))

@@ -1,6 +1,6 @@
 //! What plans say about the everyday changes of an application.
 
-use rqchart::plan::{LAST_APPLIED, Plan, PlanVerdict, Sources};
+use rqchart::internal::plan::{LAST_APPLIED, Plan, PlanVerdict, Sources};
 use rqchart::{Manifest, Target, render};
 use serde_json::{Value, json};
 

@@ -1,7 +1,8 @@
 //! Tests the plans between manifests that other tools have changed, or that have more than one release of this chart.
 
+use rqchart::Target;
+use rqchart::internal::objects;
 use rqchart::plan::{Plan, Sources, plan};
-use rqchart::{Target, objects};
 use rqchart_core::plan::Source;
 use rqchart_tests::version;
 

@@ -4,10 +4,11 @@
 
 use proptest::prelude::*;
 use rqchart::Rendered;
-use rqchart::objects;
+use rqchart::internal::objects;
 use rqchart::plan::plan;
+use rqchart_core::internal::simulate::SimulatorExt as _;
+use rqchart_core::internal::simulate::{Action, Behaviour, Ends, Scenario, ScenarioStep, Simulator, Trace};
 use rqchart_core::plan::{ConsequenceKind, Plan, Sources};
-use rqchart_core::simulate::{Action, Behaviour, Ends, Scenario, ScenarioStep, Simulator, Trace};
 use rqchart_tests::sample::sample_size;
 use serde_json::{Value, json};
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use rqchart::Manifest;
-use rqchart::plan::left_claims::{NOTE, notes};
+use rqchart::internal::plan::left_claims::{NOTE, notes};
 use rqchart::plan::{Plan, PlanVerdict, Sources, plan};
 use rqchart_core::plan::{Action, Condition};
 use rqchart_tests::cache::Cache;
@@ -229,7 +229,7 @@ fn claim(name: &str, note: Option<&str>, created: &str) -> Manifest {
         metadata["annotations"][NOTE] = note.into();
     }
     let claim = json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata, "status": { "phase": "Bound" } });
-    rqchart::objects::parse_text("claims.json", &claim.to_string()).unwrap().remove(0)
+    rqchart::internal::objects::parse_text("claims.json", &claim.to_string()).unwrap().remove(0)
 }
 
 /// Returns the claims that `rqchart delete` leaves of a release.

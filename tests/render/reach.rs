@@ -20,7 +20,7 @@ struct Network {
 impl Network {
     /// Returns `None` if there is no policy.
     fn read(documents: &[rqchart::Document]) -> Option<Self> {
-        let manifests = rqchart::objects::parse(documents).unwrap();
+        let manifests = rqchart::internal::objects::parse(documents).unwrap();
         let policy = manifests.iter().find(|manifest| manifest.kind == "NetworkPolicy")?;
         let pods = manifests.iter().filter_map(|manifest| {
             let template = manifest.pod_template()?;

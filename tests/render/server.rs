@@ -8,8 +8,9 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::io::Write as _;
 
-use rqchart::plan::{plan, plan_for};
-use rqchart::{Chart, Manifest, chart, objects};
+use rqchart::internal::plan::{Options, plan, plan_with};
+use rqchart::internal::{chart, objects};
+use rqchart::{Chart, Manifest};
 use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::plan::{Fate, Sources};
 use rqchart_core::release::{KubeVersion, Release};
@@ -229,7 +230,7 @@ fn a_server_refuses_the_changes_that_plans_say_it_refuses() {
         // With these flags, kubectl doesn't parse the server's OpenAPI documents each time.
         let apply = "apply --dry-run=server --validate=false --openapi-patch=false -f -";
         let errors = server.api.kubectl(apply, &list(&after)).err().unwrap_or_default();
-        let plan = plan_for(&before, &after, server.version, |_| Sources::default());
+        let plan = plan_with(&before, &after, server.version, Options::default(), |_| Sources::default());
         let expected = plan.objects.iter().filter(|object| object.change == Fate::Replaced);
         let expected: BTreeSet<_> = expected.map(|object| format!("{} {:?}", object.kind, object.name)).collect();
         let refused =

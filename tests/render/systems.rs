@@ -7,7 +7,8 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::{env, fs};
 
-use rqchart::{Chart, Document, archive, bundle};
+use rqchart::internal::{bundle, chart::archive};
+use rqchart::{Chart, Document};
 use tempfile::TempDir;
 
 use crate::golden::{self, Case};

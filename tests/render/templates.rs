@@ -6,7 +6,8 @@
 mod parse;
 mod walk;
 
-use rqchart::{Chart, context};
+use rqchart::Chart;
+use rqchart::internal::context;
 use rqchart_core::{schema, topology::Topology};
 use serde_json::{Value, json};
 

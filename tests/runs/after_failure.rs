@@ -74,7 +74,8 @@ fn reused_values_have_the_new_database_and_the_applied_application() {
                 let values = Box::pin(person.cluster.current_values("rqdb")).await.unwrap().values;
                 let reused = rqchart::render(values, &rqchart::Target::new("rqdb", "default")).unwrap().objects();
                 let expected = desired(&format!("--app {version} --set {setting}"));
-                let changes = rqchart::plan::differences(&reused, &[expected.objects(), expected.hooks()].concat());
+                let changes =
+                    rqchart::internal::plan::differences(&reused, &[expected.objects(), expected.hooks()].concat());
                 assert!(changes.is_empty(), "{job} {setting}: {changes:?}");
             });
         }

@@ -399,7 +399,10 @@ fn a_plan_says_that_a_deployment_stops_if_its_pods_cannot_run_side_by_side() {
         objects[1]["spec"]["strategy"] = json!({ "type": "Recreate" });
         let flags: Vec<_> = objects.iter().map(|object| format!("--object {object}")).collect();
         let change = Box::pin(person.cluster.prepare_apply(&desired(&flags.join(" ")), &person.options(""))).await;
-        let plan = rqchart::plan::text::direct(&change.unwrap().plan).split_whitespace().collect::<Vec<_>>().join(" ");
+        let plan = rqchart_core::internal::plan::direct_text(&change.unwrap().plan)
+            .split_whitespace()
+            .collect::<Vec<_>>()
+            .join(" ");
         assert!(plan.contains("It stops until its new pods are ready") && !plan.contains("web-next"), "{plan}");
     });
 }

@@ -6,6 +6,7 @@ use proptest::prelude::Strategy as _;
 use proptest::sample::select;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::plan::{Plan, Sources, plan};
 use rqchart::values::Layer;
 use rqchart::{Manifest, Renderer, Target};
@@ -102,10 +103,12 @@ fn offline(names: &Names) -> Vec<String> {
     let all = |desired: &Desired| -> Vec<Manifest> { [desired.objects(), desired.hooks()].concat() };
     let first = names.render(VALUES, "1", "replicas=3");
     let mut lines: Vec<_> = first.warnings().iter().map(|it| format!("{} {}", it.code, it.message)).collect();
-    lines.extend(rqchart::connect::address(first.objects()));
-    lines.extend(rqchart::connect::backup_test(first.objects()));
+    lines.extend(rqchart::internal::connect::address(first.objects()));
+    lines.extend(rqchart::internal::connect::backup_test(first.objects()));
     let workloads: Vec<_> = all(&first).into_iter().filter(|it| it.is_extra() && it.pod_template().is_some()).collect();
-    lines.extend(rqchart::requirements::find(&workloads).iter().map(|it| format!("{} {:?}", it.kind, it.keys)));
+    lines.extend(
+        rqchart::internal::requirements::find(&workloads).iter().map(|it| format!("{} {:?}", it.kind, it.keys)),
+    );
     lines.extend(describe(&plan(&[], &all(&first), &Sources::default())));
     for (version, flag) in CHANGES {
         lines.extend(describe(&plan(&all(&first), &all(&names.render(VALUES, version, flag)), &Sources::default())));

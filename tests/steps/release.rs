@@ -4,8 +4,9 @@ use std::fs;
 use std::process::Output;
 
 use libtest_mimic::Failed;
-use rqchart::{Manifest, objects, plan};
-use rqchart_core::plan::{Set, quoted};
+use rqchart::Manifest;
+use rqchart::internal::{objects, plan};
+use rqchart_core::internal::plan::{Set, quoted};
 use rqchart_tests::programs;
 use rqchart_tests::workload::checks::{self, SETTLING, eventually};
 use rqchart_tests::workload::client::Client;

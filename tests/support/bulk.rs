@@ -5,7 +5,7 @@
 use std::sync::LazyLock;
 use std::time::Duration;
 
-use rqchart_core::topology::checksum;
+use rqchart_core::internal::topology::checksum;
 use serde_json::Value;
 
 use crate::drill::{Failure, Outcome};

@@ -13,7 +13,7 @@ pub fn render(values: &Value) -> Vec<Manifest> {
     let release = Release::new("rqdb", "default", chart.info().clone(), KubeVersion::DEFAULT).unwrap();
     let rendering = Renderer::new(chart).unwrap().run(rqchart::Operation::Lint, values, &release).unwrap();
     assert!(!rendering.documents.is_empty(), "{:?}", rendering.findings);
-    rqchart::objects::parse(&rendering.documents).unwrap()
+    rqchart::internal::objects::parse(&rendering.documents).unwrap()
 }
 
 /// Returns one of the objects. Panics if it is missing.

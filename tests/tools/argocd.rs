@@ -12,7 +12,7 @@ use crate::documented::{PAGE, command, files, stdout, template, write};
 const PLUGIN: &str = include_str!("../../examples/argocd-plugin/plugin.yaml");
 
 fn object(text: &str) -> Value {
-    rqchart::objects::parse_text("", text).unwrap().remove(0).object
+    rqchart::internal::objects::parse_text("", text).unwrap().remove(0).object
 }
 
 /// Runs the command at a JSON pointer of the plugin's `spec`.

@@ -6,7 +6,8 @@ mod service;
 use std::process::Command;
 use std::{fs, thread};
 
-use rqchart::{Manifest, Target, connect, users};
+use rqchart::internal::{connect, users};
+use rqchart::{Manifest, Target};
 use rqchart_core::settings::Auth;
 use rqchart_tests::drill::credentials::{CLIENT_SERVICE, Credentials};
 use rqchart_tests::drill::http::{Client, Request};

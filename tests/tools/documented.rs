@@ -51,7 +51,8 @@ pub fn template(folder: &Path, arguments: &[&str]) -> String {
 
 /// Returns the objects in a text, sorted, because each tool has its own order.
 pub fn objects(text: &str) -> Vec<String> {
-    let manifests = rqchart::objects::parse_text("", text).unwrap_or_else(|findings| panic!("{findings:?}\n{text}"));
+    let manifests =
+        rqchart::internal::objects::parse_text("", text).unwrap_or_else(|findings| panic!("{findings:?}\n{text}"));
     let mut objects: Vec<_> = manifests.into_iter().map(|manifest| sorted(manifest.object).to_string()).collect();
     objects.sort();
     objects

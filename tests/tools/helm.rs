@@ -6,7 +6,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use rqchart::{Chart, Document, Rendered, Renderer, archive, bundle, chart, export, objects, plan};
+use rqchart::internal::{bundle, chart, chart::archive, export, objects};
+use rqchart::{Chart, Document, Rendered, Renderer, plan};
 use rqchart_core::plan::Sources;
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_tests::api_server::ApiServer;

@@ -8,7 +8,7 @@ mod cases;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use rqchart::values::{Layer, merge, set_file_paths};
+use rqchart::internal::values::{Layer, merge, set_file_paths};
 use rqchart_tests::programs;
 use rqchart_tests::skip::or_skip;
 use serde_json::Value;

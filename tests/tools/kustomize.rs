@@ -2,7 +2,8 @@
 
 use std::process::Command;
 
-use rqchart::{Chart, Manifest, Renderer, bundle, chart, objects, values};
+use rqchart::internal::{bundle, chart, objects};
+use rqchart::{Chart, Manifest, Renderer, values};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_tests::programs::find;
 use rqchart_tests::skip::or_skip;

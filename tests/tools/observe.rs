@@ -12,8 +12,8 @@ use std::process::{Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
 use std::thread;
 
-use rqchart_core::metrics::{METRICS, Metric, Source};
-use rqchart_core::topology::ALERTS;
+use rqchart_core::internal::metrics::{METRICS, Metric, Source};
+use rqchart_core::internal::topology::ALERTS;
 use rqchart_tests::drill::credentials::Credentials;
 use rqchart_tests::drill::http::{Client, Request};
 use rqchart_tests::programs;

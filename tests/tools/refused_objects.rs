@@ -5,8 +5,8 @@
 use std::env;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
-use rqchart_core::diagnostic::pointer;
-use rqchart_core::schema::lint_object;
+use rqchart_core::internal::diagnostic::pointer;
+use rqchart_core::internal::schema::lint_object;
 use rqchart_tests::api_server::ApiServer;
 use rqchart_tests::skip::or_skip;
 use rqchart_tests::threads::in_parallel;

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use rqchart::check::{Finished, check_files};
-use rqchart::{Chart, Renderer, bundle, chart, values};
+use rqchart::internal::{bundle, chart};
+use rqchart::{Chart, Renderer, values};
 use rqchart_core::diagnostic::Severity;
 use rqchart_core::release::{ApiVersions, KubeVersion, Release};
 use rqchart_tests::manual::yaml_with;

@@ -6,7 +6,7 @@ pub(crate) mod helm_variables;
 use std::path::PathBuf;
 
 use clap::Args;
-use rqchart_core::plan::KubeContext;
+use rqchart_core::internal::plan::KubeContext;
 
 pub(crate) use findings::FindingArgs;
 #[cfg(feature = "live")]

@@ -8,7 +8,7 @@ mod obstacles;
 #[path = "ids/problems.rs"]
 mod problems;
 
-use rqchart_core::ids::{self, Id, IdKind};
+use rqchart_core::internal::ids::{self, Id, IdKind};
 
 /// The name, meaning and advice of an id.
 type Row = (&'static str, &'static str, &'static str);

@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
-use rqchart_core::diagnostic::printable;
+use rqchart_core::internal::diagnostic::printable;
 use rqchart_live::{Cluster, Login, Options, Progress, Release};
 
 use crate::failure::Failure;

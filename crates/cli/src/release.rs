@@ -8,12 +8,14 @@ mod revision;
 use std::path::Path;
 
 pub(crate) use rqchart::Operation;
-use rqchart::chart::{ChartReference, NamedChart};
-use rqchart::uploads::Upload;
+use rqchart::internal::chart::{ChartReference, NamedChart};
+use rqchart::internal::import;
+use rqchart::internal::input::InputExt as _;
+use rqchart::internal::uploads::Upload;
 use rqchart::values::{Layer, Merged};
-use rqchart::{Chart, Input, Rendered, Renderer, Target, import};
+use rqchart::{Chart, Input, Rendered, Renderer, Target};
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::quoted;
 
 use crate::failure::Failure;
 use crate::flags::{PlaceArgs, ValueArgs};
@@ -43,7 +45,7 @@ pub(crate) struct OwnParts<'a> {
 }
 
 /// A release that is ready to render.
-pub(crate) struct Release<'a> {
+pub(crate) struct ReleaseInput<'a> {
     /// The built-in one if the values name a chart that can't be loaded.
     pub(crate) renderer: Renderer,
     /// Where its chart is from, if a flag or the values name it.
@@ -85,12 +87,12 @@ impl<'a> Releases<'a> {
     }
 
     /// Returns the only release of a command, whose values all come from flags.
-    pub(crate) fn single<'r>(&'r self, name: Option<&'r str>) -> Result<Release<'r>, Failure> {
+    pub(crate) fn single<'r>(&'r self, name: Option<&'r str>) -> Result<ReleaseInput<'r>, Failure> {
         self.get(&OwnParts { name, ..OwnParts::default() })
     }
 
     /// Returns one of several releases.
-    pub(crate) fn get<'r>(&'r self, own: &OwnParts<'r>) -> Result<Release<'r>, Failure> {
+    pub(crate) fn get<'r>(&'r self, own: &OwnParts<'r>) -> Result<ReleaseInput<'r>, Failure> {
         let mut layers = self.sources.layers();
         layers.extend(own.files.iter().map(|(name, text)| Layer::File { name: display_name(name), text }));
         let chart = match NamedChart::find_in(&layers) {
@@ -100,7 +102,7 @@ impl<'a> Releases<'a> {
         };
         let mistake = chart.as_ref().err().cloned();
         let LoadedChart { renderer, source } = chart.unwrap_or_else(|_| LoadedChart::built_in());
-        Ok(Release {
+        Ok(ReleaseInput {
             renderer,
             chart_source: source,
             mistake,
@@ -131,7 +133,7 @@ impl<'a> Releases<'a> {
     }
 }
 
-impl Release<'_> {
+impl ReleaseInput<'_> {
     pub(crate) fn chart(&self) -> &Chart {
         self.renderer.chart()
     }

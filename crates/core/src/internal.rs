@@ -1,4 +1,6 @@
 //! Items that only the other crates of this workspace use. They can change in any release.
+//!
+//! A module with the name of one of the crate's modules has all its items, also the public ones.
 
 use crate::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
 
@@ -28,3 +30,71 @@ pub const POD_USERS: [&str; 3] = [PROBE_USER, MEMBER_USER, BACKUP_USER];
 
 /// `lint` warns if the volumes hold this many times the database that backups allow. The page raises their settings then.
 pub const BACKUP_TOLERANCE: u64 = 2;
+
+pub mod capacity {
+    pub use crate::capacity::{internal::*, *};
+}
+
+pub mod diagnostic {
+    pub use crate::diagnostic::{internal::*, *};
+}
+
+pub mod features {
+    pub use crate::features::*;
+}
+
+pub mod ids {
+    pub use crate::ids::*;
+}
+
+pub mod kinds {
+    pub use crate::kinds::*;
+}
+
+pub mod manual {
+    pub use crate::manual::*;
+}
+
+pub mod metrics {
+    pub use crate::metrics::*;
+}
+
+pub mod plan {
+    pub use crate::plan::{internal::*, *};
+}
+
+pub mod quorum {
+    pub use crate::quorum::*;
+}
+
+pub mod rclone {
+    pub use crate::rclone::*;
+}
+
+pub mod rqlited {
+    pub use crate::rqlited::*;
+}
+
+pub mod rules {
+    pub use crate::rules::{internal::*, *};
+}
+
+pub mod schema {
+    pub use crate::schema::{internal::*, *};
+}
+
+pub mod search {
+    pub use crate::search::*;
+}
+
+pub mod simulate {
+    pub use crate::simulate::{internal::*, *};
+}
+
+pub mod sql {
+    pub use crate::sql::*;
+}
+
+pub mod topology {
+    pub use crate::topology::{internal::*, *};
+}

@@ -149,7 +149,6 @@ const DOTTED_GROUPS: &[&str] = &[
 ];
 
 /// Returns whether an API group comes from a CustomResourceDefinition.
-#[doc(hidden)] // for rqchart
 pub fn is_custom_group(group: &str) -> bool {
     group.contains('.') && !group.strip_suffix(".k8s.io").is_some_and(|name| DOTTED_GROUPS.contains(&name))
 }

@@ -1,8 +1,11 @@
 //! The model of an rqlite cluster on Kubernetes: its settings, what follows from them, and what is wrong with them.
 //!
+//! Most programs need the crate [`rqchart`](https://docs.rs/rqchart), which reads YAML, renders manifests, and re-exports this
+//! one. This crate does neither, and it uses no files, clock, environment or network.
+//!
 //! # Stages
 //!
-//! 1. [`schema::read`] converts JSON to [`settings::Values`], or returns every finding about it.
+//! 1. [`schema::read`] converts JSON to [`settings::Values`], or returns a [`diagnostic::Finding`] for each mistake.
 //! 2. [`topology::Topology::from_values`] derives the whole cluster from values and a [`release::Release`]: names, roles, addresses.
 //! 3. [`rules::findings`] finds problems that involve several settings.
 //!
@@ -11,48 +14,44 @@
 //! assert_eq!((values.replicas.get(), values.storage.size.as_str()), (5, "10Gi"));
 //! ```
 //!
-//! From the cluster, [`picture::Picture`] and [`summary::Summary`] make a drawing and a text, [`simulate`] plays failures, and
-//! [`plan`] compares two versions of its manifests. [`capacity`] says how large its database may grow.
+//! | to | use |
+//! | --- | --- |
+//! | draw the cluster, or describe it in words | [`picture::Picture`], [`summary::Summary`] |
+//! | play failures | [`simulate`] |
+//! | learn how large its database may grow | [`capacity`] |
+//! | read the consequences and the steps of a change | [`plan`] |
 //!
-//! Most programs need the crate [`rqchart`](https://docs.rs/rqchart), which reads YAML, renders manifests, and re-exports this
-//! one. This crate does neither, and it uses no files, clock, environment or network.
-//!
-//! # Features
-//!
-//! Its only feature, `descriptions`, has no effect. The crate turns on `preserve_order` of `serde_json` for your whole program.
+//! This crate turns on `preserve_order` of `serde_json` for your whole program.
 
 #![deny(clippy::disallowed_methods)]
 #![warn(missing_debug_implementations)]
 
 pub mod capacity;
 pub mod diagnostic;
-#[doc(hidden)]
-pub mod features;
-#[doc(hidden)] // tables for the CLI and the docs
-pub mod ids;
+#[expect(missing_docs, reason = "it is internal")]
+mod features;
+#[expect(missing_docs, reason = "it is internal")]
+mod ids;
 #[doc(hidden)]
 pub mod internal;
-#[doc(hidden)]
-pub mod kinds;
-#[doc(hidden)]
-pub mod manual;
-#[doc(hidden)]
-pub mod metrics;
+#[expect(missing_docs, reason = "it is internal")]
+mod kinds;
+mod manual;
+#[expect(missing_docs, reason = "it is internal")]
+mod metrics;
 pub mod picture;
 pub mod plan;
-pub mod quorum;
-#[doc(hidden)] // for the other crates
-pub mod rclone;
+mod quorum;
+mod rclone;
 pub mod release;
-pub mod rqlited;
+mod rqlited;
 pub mod rules;
 mod schedule;
 pub mod schema;
-#[doc(hidden)]
-pub mod search;
+mod search;
 pub mod settings;
 pub mod simulate;
-#[doc(hidden)] // for the other crates
-pub mod sql;
+#[expect(missing_docs, reason = "it is internal")]
+mod sql;
 pub mod summary;
 pub mod topology;

@@ -1,7 +1,7 @@
-//! The cluster as data for a drawing.
+//! The cluster as data for a drawing. Serialize a [`Picture`] to get its JSON, which its JSON Schema describes.
 //!
-//! The nodes and zones are only an illustration, because the scheduler decides where pods run: `places.rs` says how they
-//! are chosen. `patches` aren't considered.
+//! The nodes and zones are only an illustration, because the scheduler decides where pods run.
+//! `patches` aren't considered.
 
 mod places;
 
@@ -16,66 +16,63 @@ use places::Places;
 /// What a drawing of a cluster shows.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Picture {
     /// The StatefulSets: the voters', then the reader pool if there is one.
-    pub sets: Vec<Set>,
+    pub(crate) sets: Vec<Set>,
     /// All Services, including the headless ones.
-    pub services: Vec<Service>,
+    pub(crate) services: Vec<Service>,
     /// The disruption budget of the voters' set, or null.
-    pub budget: Option<Budget>,
+    pub(crate) budget: Option<Budget>,
     /// How strongly the pods of the voters' set keep apart.
-    pub spread: Separation,
+    pub(crate) spread: Separation,
     /// Whether clients must use TLS.
-    pub tls: bool,
+    pub(crate) tls: bool,
     /// Whether clients need a user and password.
-    pub users: bool,
+    pub(crate) users: bool,
     /// Where backups go: rqlited's own, then those of the scheduled job.
-    pub backups: Vec<Backup>,
+    pub(crate) backups: Vec<Backup>,
     /// Whether no pod runs. Everything else shows the cluster as it is when they run again.
-    pub is_paused: bool,
+    pub(crate) is_paused: bool,
 }
 
 /// A place for backups.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct Backup {
+pub(crate) struct Backup {
     /// The name of the bucket, folder or PVC.
-    pub place: String,
+    pub(crate) place: String,
     /// When a job makes backups, in cron's syntax; null if rqlited makes them whenever data has changed.
-    pub schedule: Option<String>,
+    pub(crate) schedule: Option<String>,
     /// The same in words, with the time zone.
-    pub when: String,
+    pub(crate) when: String,
     /// Whether none are made, because the release is paused or the schedule is suspended.
-    pub is_paused: bool,
+    pub(crate) is_paused: bool,
     /// Whether they are encrypted.
-    pub is_encrypted: bool,
+    pub(crate) is_encrypted: bool,
 }
 
 /// A StatefulSet.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct Set {
+pub(crate) struct Set {
     /// Which of the StatefulSets it is.
-    pub role: SetRole,
+    pub(crate) role: SetRole,
     /// The StatefulSet's name.
-    pub name: String,
+    pub(crate) name: String,
     /// Whether pods start one after the other or all at once.
-    pub formation: Formation,
+    pub(crate) formation: Formation,
     /// The pods by ordinal. With an autoscaler these are the pods that always exist.
-    pub pods: Vec<Pod>,
+    pub(crate) pods: Vec<Pod>,
     /// The disruption budget, or null.
-    pub budget: Option<Budget>,
+    pub(crate) budget: Option<Budget>,
     /// How strongly the pods keep apart.
-    pub spread: Separation,
+    pub(crate) spread: Separation,
 }
 
 /// One of the release's StatefulSets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub enum SetRole {
+pub(crate) enum SetRole {
     /// The StatefulSet with the voters.
     Voters,
     /// The pool of read-only pods.
@@ -85,31 +82,30 @@ pub enum SetRole {
 /// A pod.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct Pod {
+pub(crate) struct Pod {
     /// The pod's name.
-    pub name: String,
+    pub(crate) name: String,
     /// The pod's number in its StatefulSet.
-    pub ordinal: u32,
+    pub(crate) ordinal: u32,
     /// The pod's role in the cluster.
-    pub role: PodRole,
+    pub(crate) role: PodRole,
     /// Whether the pod is a seed: seeds start a new cluster together, and joining pods contact them.
-    pub seed: bool,
+    pub(crate) seed: bool,
     /// Whether the pod can start a new cluster: the first seed does, after all seeds have notified it.
     #[doc(alias = "bootstrap")]
-    pub may_found: bool,
+    pub(crate) may_found: bool,
     /// The node on which the pod is drawn.
-    pub node: String,
+    pub(crate) node: String,
     /// The zone in which the pod is drawn.
-    pub zone: String,
+    pub(crate) zone: String,
     /// The pod's volumes, the database's first.
-    pub volumes: Vec<Volume>,
+    pub(crate) volumes: Vec<Volume>,
 }
 
 /// The role of a pod in the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub enum PodRole {
+pub(crate) enum PodRole {
     /// A voter.
     Voter,
     /// A read-only node in the StatefulSet of the voters.
@@ -121,37 +117,35 @@ pub enum PodRole {
 /// A volume of a pod.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct Volume {
+pub(crate) struct Volume {
     /// The name of the PersistentVolumeClaim, or that of the volume if it has no claim.
-    pub name: String,
+    pub(crate) name: String,
     /// The size as a Kubernetes quantity; null if a claim from values has no valid size.
-    pub size: Option<String>,
+    pub(crate) size: Option<String>,
     /// The StorageClass; null means the cluster's default, or that there is no claim.
-    pub storage_class: Option<String>,
+    pub(crate) storage_class: Option<String>,
     /// Whether the volume is deleted with its pod.
-    pub ephemeral: bool,
+    pub(crate) ephemeral: bool,
 }
 
 /// A Service.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct Service {
+pub(crate) struct Service {
     /// The Service's name. A Service for a single pod has the pod's name.
-    pub name: String,
+    pub(crate) name: String,
     /// The Service's type.
     #[serde(rename = "type")]
-    pub kind: ServiceKind,
+    pub(crate) kind: ServiceKind,
     /// The Service's ports.
-    pub ports: Vec<Port>,
+    pub(crate) ports: Vec<Port>,
     /// The pods behind the Service.
-    pub selects: Selects,
+    pub(crate) selects: Selects,
 }
 
 /// The type of a Service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
-pub enum ServiceKind {
+pub(crate) enum ServiceKind {
     /// Reachable inside the Kubernetes cluster.
     ClusterIP,
     /// Also reachable through a port of every node.
@@ -164,18 +158,17 @@ pub enum ServiceKind {
 
 /// A port of a Service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
-#[non_exhaustive]
-pub struct Port {
+pub(crate) struct Port {
     /// The port's name.
-    pub name: &'static str,
+    pub(crate) name: &'static str,
     /// The port's number.
-    pub port: i64,
+    pub(crate) port: i64,
 }
 
 /// The pods behind a Service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub enum Selects {
+pub(crate) enum Selects {
     /// All pods of the voters' set, including non-voters.
     Voters,
     /// All pods of the reader pool.
@@ -187,28 +180,26 @@ pub enum Selects {
 /// A disruption budget, with Kubernetes' field names.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 #[doc(alias("PDB", "PodDisruptionBudget"))]
-pub struct Budget {
+pub(crate) struct Budget {
     /// How many pods may be unavailable.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub max_unavailable: Option<Amount>,
+    pub(crate) max_unavailable: Option<Amount>,
     /// How many pods must stay available.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub min_available: Option<Amount>,
+    pub(crate) min_available: Option<Amount>,
     /// Whether pods that aren't Ready may be evicted in any case.
-    pub unhealthy_pod_eviction_policy: EvictionPolicy,
+    pub(crate) unhealthy_pod_eviction_policy: EvictionPolicy,
 }
 
 /// How strongly pods keep apart: the stronger of anti-affinity and topology spread constraints.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct Separation {
+pub(crate) struct Separation {
     /// Over nodes.
-    pub host: Spread,
+    pub(crate) host: Spread,
     /// Over zones.
-    pub zone: Spread,
+    pub(crate) zone: Spread,
 }
 
 impl Picture {

@@ -1,43 +1,50 @@
-//! Plans a change of a release: its consequences for the running cluster, and the steps that apply it without losing data.
-//!
-//! In: the old and the new [`State`], the objects that differ between them, and where the manifests of both come from. Out: a
-//! [`Plan`]. The crate `rqchart` reads states from manifests and compares objects.
+//! A [`Plan`]: the consequences of a change for the running cluster, and the steps that apply it without losing data.
+//! `rqchart::plan::plan` makes one from the old and the new manifests.
 //!
 //! The [`PlanVerdict`] assumes that the new manifests are applied unchanged, with `kubectl apply` or an equivalent tool. The
 //! steps are the safe way, if there is one.
 //!
-//! `judge` writes a `draft`, and `order` makes its steps. A step consists of typed [`Action`]s, which `shell` prints as commands or as
-//! a [`script()`].
+//! A step consists of typed [`Action`]s, and has them as shell commands too.
 
 mod draft;
 mod judge;
 pub(crate) mod model;
 pub(crate) mod order;
+mod planner;
 pub(crate) mod shell;
-pub mod text;
+pub(crate) mod text;
 
 use schemars::JsonSchema;
 use serde::Serialize;
 
-#[doc(hidden)] // for rqchart-live
-pub use crate::capacity::volume::REPAIR_COPIES as COPIES_ON_DISK;
 pub use judge::restarts::{Restart, Standing};
-#[doc(hidden)] // for rqchart-live
-pub use judge::sqlite::MISSING_EXTENSION;
-pub use judge::versions::LAST_OF_9;
 pub use model::action::{Action, Condition, DryRun};
-pub use model::change::{Fate, FieldChange, Hazard, ObjectChange};
+pub use model::change::{Fate, FieldChange, ObjectChange};
 pub use model::chart_change::ChartChange;
-pub use model::concern::{Concern, Context, GitOps, Remedy};
 pub use model::consequence::{Consequence, ConsequenceKind, PlanVerdict};
 pub use model::source::{Source, Sources};
-pub use model::state::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
 pub use model::step::Step;
 pub use model::target::{Endpoint, HelmRelease, Manifests, ObjectRef, Pods};
-pub use shell::{KubeContext, quoted, script, script_for};
 
-use draft::Draft;
-use model::actual::Actual;
+/// The items for rqchart's own crates.
+pub(crate) mod internal {
+    pub use super::judge::sqlite::MISSING_EXTENSION;
+    pub use super::judge::versions::LAST_OF_9;
+    pub use super::model::change::Hazard;
+    pub use super::model::change::{FieldChangeExt, ObjectChangeExt};
+    pub use super::model::chart_change::BUILT_IN_CHART;
+    pub use super::model::concern::{Concern, Context, GitOps, Remedy};
+    pub use super::model::identity::HasKind;
+    pub use super::model::state::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
+    pub use super::order::added_restarts::AddRestarts;
+    pub use super::order::application::{LeaveOut, WaitForWorkloads};
+    pub use super::order::dropped_chart::SetChart;
+    pub use super::order::late_deletions::AddRollout;
+    pub use super::planner::plan;
+    pub use super::shell::{KubeContext, StepExt, quoted, script, script_for};
+    pub use super::text::{direct as direct_text, markdown, plain};
+}
+pub(crate) use internal::*;
 
 /// The consequences of a change, and the steps that apply it.
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
@@ -58,27 +65,4 @@ pub struct Plan {
     /// The charts, if they differ. A plan compares manifests, so only the caller can fill this in.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub chart: Option<ChartChange>,
-}
-
-/// Plans the change from one state to another.
-///
-/// It reports what its rules know. Whether the other changes are harmless needs whole objects: `rqchart::plan::plan` judges those.
-pub fn plan(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sources, context: &Context) -> Plan {
-    if objects.is_empty() && context.concerns.iter().all(|it| it.kind == ConsequenceKind::OnlyLabelled) {
-        return Plan {
-            verdict: PlanVerdict::Safe,
-            consequences: context.concerns.iter().map(Concern::consequence).collect(),
-            objects,
-            restarts: Vec::new(),
-            steps: Vec::new(),
-            chart: None,
-        };
-    }
-    let actual = Actual { old, new };
-    let (old, new) = actual.as_running(&context.old_members, &context.new_members);
-    let mut draft = Draft::new((&old, &new), actual, &objects, sources, context);
-    let restarts = judge::run(&mut draft);
-    let (consequences, steps) = order::run(draft);
-    let verdict = consequences.first().map_or(PlanVerdict::Safe, |worst| worst.verdict);
-    Plan { verdict, consequences, objects, restarts, steps, chart: None }
 }

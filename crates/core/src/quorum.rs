@@ -3,7 +3,7 @@
 /// Returns how many voters must agree on a write.
 ///
 /// ```
-/// # use rqchart_core::quorum::majority;
+/// # use rqchart_core::internal::quorum::majority;
 /// assert_eq!(majority(3), 2);
 /// assert_eq!(majority(4), 3);
 /// ```
@@ -17,7 +17,7 @@ pub const fn majority(voters: u32) -> u32 {
 /// Four voters tolerate no more failures than three. Non-voters don't count.
 ///
 /// ```
-/// # use rqchart_core::quorum::tolerated_losses;
+/// # use rqchart_core::internal::quorum::tolerated_losses;
 /// assert_eq!(tolerated_losses(3), 1);
 /// assert_eq!(tolerated_losses(4), 1);
 /// assert_eq!(tolerated_losses(1), 0);

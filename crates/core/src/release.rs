@@ -84,7 +84,6 @@ impl ApiVersions {
     }
 
     /// Returns the versions as they were listed.
-    #[doc(hidden)] // for rqchart
     pub fn listed(&self) -> impl Iterator<Item = &str> {
         self.0.iter().map(ApiVersion::as_str)
     }

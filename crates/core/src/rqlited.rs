@@ -30,7 +30,7 @@ impl Version {
     /// Parses the tag of an image. A missing part means the newest version: `10` is later than `10.2.7`.
     ///
     /// ```
-    /// # use rqchart_core::rqlited::Version;
+    /// # use rqchart_core::internal::rqlited::Version;
     /// assert_eq!(Version::from_tag("10.2.7"), Some(Version { major: 10, minor: 2, patch: 7 }));
     /// assert!(Version::from_tag("10") > Version::from_tag("10.2.7"));
     /// assert_eq!(Version::from_tag("latest"), None);
@@ -117,7 +117,7 @@ impl Kind {
     /// Whether rqlited accepts a text as a value of this type.
     ///
     /// ```
-    /// # use rqchart_core::rqlited::Kind;
+    /// # use rqchart_core::internal::rqlited::Kind;
     /// assert!(Kind::Bool.takes("T") && !Kind::Bool.takes("yes"));
     /// assert!(Kind::Int.takes("-0x_ff") && !Kind::Uint.takes("-1") && !Kind::Int.takes("1e3"));
     /// assert!(Kind::Duration.takes("-1.5h.5s") && Kind::Duration.takes("0") && !Kind::Duration.takes("90"));
@@ -263,7 +263,6 @@ pub const FLAGS: &[Flag] = &[
 ];
 
 /// Whether the value of a boolean flag means true: `1`, `t`, `T`, `true`, `True` or `TRUE`.
-#[doc(hidden)] // for plans
 pub fn is_true(value: &str) -> bool {
     ["1", "t", "T", "true", "TRUE", "True"].contains(&value)
 }

@@ -1,7 +1,7 @@
 //! Rules that check settings together: each value is valid on its own, but the combination is not.
 //!
-//! [`findings`] takes a resolved [`Topology`] and returns findings. If one of them is an error, nothing is rendered. Each rule
-//! is a function in one of the modules below, and reports the JSON pointer of the setting to change. `table.rs` gives it its id.
+//! [`findings`] takes a resolved [`Topology`] and returns findings. If one of them is an error, nothing is rendered. Each finding has the
+//! JSON pointer of the setting to change.
 
 mod access;
 mod advertised;
@@ -39,26 +39,20 @@ mod services;
 mod storage;
 mod table;
 
-#[doc(hidden)] // for reports and links, which hide secrets
-pub use remote::is_secret_option;
-pub use rqlited::{check_command_line, is_reserved_argument, is_tuning_argument};
-
-#[doc(hidden)] // for the other crates
-pub use {
-    access::{is_bcrypt_hash, open_entrance},
-    exposure::{exposes_database, is_entrance},
-    table::elsewhere,
-};
+/// The items for rqchart's own crates.
+pub(crate) mod internal {
+    pub use super::access::{is_bcrypt_hash, open_entrance};
+    pub use super::exposure::{exposes_database, is_entrance};
+    pub use super::remote::is_secret_option;
+    pub use super::rqlited::{check_command_line, is_reserved_argument, is_tuning_argument};
+    pub use super::table::{all, elsewhere};
+}
+pub(crate) use internal::*;
 
 use std::collections::BTreeSet;
 
-use crate::diagnostic::{Finding, Rule};
+use crate::diagnostic::Finding;
 use crate::topology::Topology;
-
-/// Returns all rules.
-pub fn all() -> impl Iterator<Item = &'static Rule> {
-    table::RULES.iter().map(|(rule, _)| rule).chain(elsewhere::ALL.iter().copied())
-}
 
 /// Checks a cluster by all rules.
 ///

@@ -1,12 +1,10 @@
 //! Validates values against their JSON Schema and converts them to [`Values`].
 //!
 //! In: the merged values as JSON. Out: [`Values`], or every finding about that JSON.
-//!
-//! jsonschema validates the values, and then serde reads them. A property test makes sure that serde accepts all that the schema
-//! accepts.
 
 pub(crate) mod chart_key;
 pub(crate) mod custom;
+mod document;
 mod findings;
 mod generate;
 mod groups;
@@ -18,37 +16,31 @@ mod objects;
 mod reference;
 mod setting;
 mod to_json;
+mod typed;
 mod valid_part;
 mod validator;
 
-use std::sync::OnceLock;
-
-use serde::Deserialize;
 use serde_json::Value;
 
 use crate::diagnostic::{Code, Finding};
 use crate::settings::Values;
 
-pub use generate::{Dialect, generate};
-pub use groups::GROUPS;
-pub use kubernetes::{check_parts, lint_object, lint_parts_of};
-pub use kubernetes_versions::lint_version;
-pub use reference::Reference;
+pub use document::TEXT;
 pub(crate) use setting::first_sentence;
-pub use setting::{Effect, Setting};
-#[doc(hidden)] // for the renderer
-pub use valid_part::PartlyValid;
 
-/// The JSON Schema of the values, as text. `x-rqchart` annotations contain what forms and documentation need to know.
-///
-/// `cargo xtask codegen` writes it with [`generate`], because the validator is generated from this file.
-pub const TEXT: &str = rqchart_schema::VALUES.text;
-
-/// Returns the parsed [`TEXT`]. It is parsed only once.
-pub fn document() -> &'static Value {
-    static DOCUMENT: OnceLock<Value> = OnceLock::new();
-    DOCUMENT.get_or_init(|| serde_json::from_str(TEXT).expect("it was written by a JSON serializer"))
+/// The items for rqchart's own crates.
+pub(crate) mod internal {
+    pub use super::document::document;
+    pub use super::generate::{Dialect, generate};
+    pub use super::groups::GROUPS;
+    pub use super::kubernetes::{check_parts, lint_object, lint_parts_of};
+    pub use super::kubernetes_versions::lint_version;
+    pub use super::reference::Reference;
+    pub use super::setting::{Effect, Setting};
+    pub use super::typed::read_if_valid;
+    pub use super::valid_part::PartlyValid;
 }
+pub(crate) use internal::*;
 
 /// Converts JSON to values.
 ///
@@ -68,29 +60,6 @@ pub fn document() -> &'static Value {
 /// ```
 pub fn read(json: &Value) -> Result<Values, Vec<Finding>> {
     read_if_valid(json).ok_or_else(|| explain(json))
-}
-
-/// Converts JSON to values, without findings if it is invalid. This is faster for code that tries many values.
-///
-/// ```
-/// # use rqchart_core::schema;
-/// assert!(schema::read_if_valid(&serde_json::json!({ "replicas": 5 })).is_some());
-/// assert!(schema::read_if_valid(&serde_json::json!({ "replicas": 0 })).is_none());
-/// ```
-pub fn read_if_valid(json: &Value) -> Option<Values> {
-    validator::VALUES.is_valid(json).then(|| Values::deserialize(&*without_global(json)).ok())?
-}
-
-/// Removes Helm's `global` values, which this chart ignores.
-fn without_global(json: &Value) -> std::borrow::Cow<'_, Value> {
-    match json {
-        Value::Object(map) if map.get("global").is_some_and(Value::is_object) => {
-            let mut map = map.clone();
-            map.shift_remove("global");
-            std::borrow::Cow::Owned(Value::Object(map))
-        }
-        other => std::borrow::Cow::Borrowed(other),
-    }
 }
 
 fn explain(json: &Value) -> Vec<Finding> {

@@ -28,7 +28,7 @@ impl fmt::Display for Topic {
 /// Returns the settings and the given ids that have all words of a query, the best match first, each with the first sentence about it.
 ///
 /// ```
-/// let search = |query| rqchart_core::search::search(query, rqchart_core::ids::all());
+/// let search = |query| rqchart_core::internal::search::search(query, rqchart_core::internal::ids::all());
 /// assert_eq!(search("memory")[0].0.to_string(), "resources.requests.memory");
 /// assert_eq!(search("even number of voters")[0].0.to_string(), "even-voters");
 /// assert!(search("nonsense").is_empty());

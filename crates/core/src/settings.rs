@@ -1,6 +1,6 @@
 //! The settings of the chart, as types.
 //!
-//! In: JSON that [`crate::schema`] accepts. Out: [`Values`], the input of [`crate::topology`].
+//! [`schema::read`](crate::schema::read) makes [`Values`] of JSON. A program can also set them itself.
 //!
 //! # Example
 //!
@@ -15,10 +15,17 @@
 //!
 //! `rqchart::render(&values, &target)` renders them. [`Values::to_json`] writes them.
 //!
-//! # Descriptions
+//! Each struct can get new settings, so it is `#[non_exhaustive]`. Start with its default. Deserialize one that has required fields:
 //!
-//! Users read the doc comments of the settings: they become the schema's descriptions, `values.yaml`, the README's table,
-//! `rqchart explain` and the page's help texts. The defaults are defined here and nowhere else.
+//! ```
+//! # let mut values = rqchart_core::settings::Values::default();
+//! let variable = serde_json::json!({ "name": "TZ", "value": "UTC" });
+//! values.extra_env.push(serde_json::from_value(variable)?);
+//! # Ok::<(), serde_json::Error>(())
+//! ```
+
+// Users read the doc comments of the settings: they become the schema's descriptions, `values.yaml`, the README's table,
+// `rqchart explain` and the page's help texts. The defaults are defined here and nowhere else.
 
 mod access;
 mod backup;
@@ -68,10 +75,10 @@ pub use extensions::{BuiltinExtension, ConfigMapFile, Extension, ImageFile};
 pub(crate) use forms::QualifiedNameForm;
 pub use forms::{
     AbsolutePath, AddressTemplate, ApiVersion, Bucket, Cidr, ClassName, CommonName, ConfigKey, CronSchedule, Digest,
-    DnsLabel, DnsName, Duration, Endpoint, EnvName, FORMS, FileName, Flag, GroupVersion, HeaderValue, HostPattern,
-    HostPort, ImageReference, Ip, JsonPointer, Kind, LabelValue, MetricLabel, MountPath, ObjectKey, ObjectName,
-    Password, QualifiedName, Quantity, Region, Registry, Repository, ResolverOption, ResolverValue, SeLinuxPart,
-    SearchDomain, SecretKey, ServiceName, Share, SysctlName, Tag, TaintKey, TimeZone, Url, UrlPath, Username,
+    DnsLabel, DnsName, Duration, Endpoint, EnvName, FileName, Flag, GroupVersion, HeaderValue, HostPattern, HostPort,
+    ImageReference, Ip, JsonPointer, Kind, LabelValue, MetricLabel, MountPath, ObjectKey, ObjectName, Password,
+    QualifiedName, Quantity, Region, Registry, Repository, ResolverOption, ResolverValue, SeLinuxPart, SearchDomain,
+    SecretKey, ServiceName, Share, SysctlName, Tag, TaintKey, TimeZone, Url, UrlPath, Username,
 };
 pub use image::{ExporterImage, Image, PullPolicy, UploaderImage};
 pub use init_sql::InitSql;

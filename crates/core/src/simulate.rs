@@ -4,9 +4,6 @@
 //! no clock, and all random numbers come from a seed. docs/simulator.md says what is modelled, and how it compares with real
 //! clusters.
 //!
-//! A simulation is a `World` that `run` changes, one event after the other. The rules are in `raft` (elections,
-//! members), `start` (how a pod joins), `kubelet` (containers), `kubernetes` (controllers) and `faults` (the scenario's steps).
-//!
 //! # Example
 //!
 //! ```
@@ -21,6 +18,8 @@
 //! assert_eq!((trace.verdict, trace.lost), (Verdict::Held, 0));
 //! ```
 
+// A simulation is a `World` that `run` changes, one event after the other. The rules are in `raft` (elections, members),
+// `start` (how a pod joins), `kubelet` (containers), `kubernetes` (controllers) and `faults` (the scenario's steps).
 mod behaviour;
 mod builtin;
 mod check;
@@ -51,14 +50,22 @@ mod verdict;
 mod world;
 mod writes;
 
-pub use behaviour::{Behaviour, EmptyDisks, Founding, Readiness};
-pub use builtin::{builtin, permanent_faults};
-pub use check::{MAX_STEPS, check, read};
-pub use lint::single_faults;
-pub use scenario::{Action, Ends, PARTS, Scenario, ScenarioStep};
-#[doc(hidden)] // for the CLI and the page
-pub use score::{Score, Until};
+pub use builtin::builtin;
+pub use check::check;
+pub use scenario::{Action, Ends, Scenario, ScenarioStep};
 pub use search::{FailedCombination, Search};
-pub use settings::MAX_PODS;
 pub use simulator::{Simulator, play};
-pub use trace::{Event, PodState, State, Trace, Verdict, seconds};
+pub use trace::{Event, PodState, State, Trace, Verdict};
+
+/// The items for rqchart's own crates.
+pub(crate) mod internal {
+    pub use super::behaviour::{Behaviour, EmptyDisks, Founding, Readiness};
+    pub use super::builtin::permanent_faults;
+    pub use super::check::{MAX_STEPS, read};
+    pub use super::lint::single_faults;
+    pub use super::scenario::PARTS;
+    pub use super::score::{Score, Until};
+    pub use super::settings::MAX_PODS;
+    pub use super::simulator::SimulatorExt;
+    pub use super::trace::seconds;
+}

@@ -2,9 +2,9 @@
 
 use divan::{Bencher, black_box};
 use rqchart::Chart;
+use rqchart_core::internal::simulate::{Simulator, builtin, single_faults};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::schema;
-use rqchart_core::simulate::{Simulator, builtin, single_faults};
 use rqchart_core::topology::Topology;
 
 fn main() {

@@ -9,6 +9,7 @@ use rqchart_core::diagnostic::Finding;
 use rqchart_yaml::writer;
 
 use crate::findings::{has_error, limited, locate, sort_by_location};
+use crate::objects::ManifestExt as _;
 use crate::{Document, Error, Input, Manifest, Operation, Rendered, document, objects};
 
 /// The folder in [`Document::template`] for these manifests.
@@ -57,17 +58,19 @@ impl Application {
     pub fn is_empty(&self) -> bool {
         self.files.is_empty()
     }
+}
 
+/// The methods of [`Application`] for rqchart's own crates.
+#[easy_ext::ext(ApplicationExt)]
+pub impl Application {
     /// Returns whether a text is meant as manifests, and not as values.
-    #[doc(hidden)] // for the CLI
-    pub fn accepts(text: &str) -> bool {
+    fn accepts(text: &str) -> bool {
         // Most texts are values, and shouldn't be parsed twice.
         text.contains("apiVersion") && objects::documents::has_key(&read::without_pull_notes(text), &["apiVersion"])
     }
 
     /// Takes those objects of a release that have come as manifests.
-    #[doc(hidden)] // for rqchart-live
-    pub fn from_release(name: &str, objects: &[Manifest]) -> Self {
+    fn from_release(name: &str, objects: &[Manifest]) -> Self {
         let objects = objects.iter().filter(|object| object.is_prerendered());
         let text: String = objects.map(|it| format!("---\n{}", writer::document(&it.object))).collect();
         if text.is_empty() { Self::default() } else { Self::new(name, &text) }

@@ -16,13 +16,14 @@ pub(crate) mod released;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use rqchart_core::plan::ChartChange;
+use rqchart_core::internal::plan::{BUILT_IN_CHART, ChartChange};
 use rqchart_core::release::ChartInfo;
 use rqchart_core::settings::{LabelValue, Tag};
 use serde::Deserialize;
 
 use crate::{Error, values};
 
+pub use custom::ChartSchemaExt;
 pub use oci::OciReference;
 pub(crate) use paths::FILES;
 pub use paths::{Role, Unused};
@@ -121,11 +122,9 @@ const FOR_HELM: &str = "templates/zz-for-helm.txt";
 pub const CUSTOM_SCHEMA: &str = "custom.schema.json";
 
 /// The folder in which Helm keeps the charts that a chart depends on.
-#[doc(hidden)] // for the program
 pub const SUBCHARTS: &str = "charts/";
 
 /// The most bytes that the files below `files/` can have together.
-#[doc(hidden)] // for the program
 pub const MAX_FILES: usize = 4 << 20;
 
 /// What `extends` in a `Chart.yaml` calls the built-in chart.
@@ -180,7 +179,7 @@ impl Chart {
 
     /// Makes a chart of files, given as their paths in the chart's folder (with `/`) and their text.
     ///
-    /// Files that don't belong to a chart ([`Chart::has_file`]) get a warning from `lint`. Byte order marks are removed, and line ends become
+    /// Files that don't belong to a chart get a warning from `lint`. Byte order marks are removed, and line ends become
     /// those of Unix, so that a checkout on Windows gives the same chart and its scripts run in a shell.
     ///
     /// # Errors
@@ -255,21 +254,6 @@ impl Chart {
         Ok(chart)
     }
 
-    /// Returns the values that the chart itself sets in its `values.yaml`.
-    ///
-    /// `None` if this file is that of the built-in chart, which only documents the defaults.
-    pub fn own_values(&self) -> Option<&str> {
-        let text = self.files.get("values.yaml")?;
-        (Some(&**text) != embedded_file("values.yaml")).then_some(text)
-    }
-
-    /// Returns the `description` in its `Chart.yaml`, or empty text.
-    #[doc(hidden)] // for the other crates
-    pub fn description(&self) -> String {
-        let fields = values::file("", self.file("Chart.yaml").unwrap_or_default().as_bytes());
-        fields.values()["description"].as_str().unwrap_or_default().trim().to_owned()
-    }
-
     /// Returns the chart with another `values.yaml`.
     #[must_use]
     pub fn with_values(mut self, text: &str) -> Self {
@@ -327,22 +311,8 @@ impl Chart {
         self.base.as_ref().map(|base| &base.info)
     }
 
-    /// Returns the files and folders that were left out, each with the reason.
-    #[doc(hidden)] // for the program
-    pub fn unused(&self) -> impl Iterator<Item = (&str, Unused)> {
-        self.unused.iter().map(|(path, reason)| (&**path, *reason))
-    }
-
-    /// Replaces that list.
-    #[doc(hidden)] // for the program
-    #[must_use]
-    pub fn with_unused(self, unused: impl IntoIterator<Item = (String, Unused)>) -> Self {
-        Self { unused: unused.into_iter().collect(), ..self }
-    }
-
     /// Whether a file is a template that calls `file` or `files`.
-    #[doc(hidden)] // for the program
-    pub fn reads_files(path: &str, text: &str) -> bool {
+    pub(crate) fn reads_files(path: &str, text: &str) -> bool {
         let is_call = |(at, word): (usize, &str)| {
             let rest = &text[at + word.len()..];
             rest.strip_prefix('s').unwrap_or(rest).trim_start().starts_with('(')
@@ -350,53 +320,19 @@ impl Chart {
         path.starts_with("templates/") && text.match_indices("file").any(is_call)
     }
 
-    /// Whether one of its own templates, or its notes, has a text such as `kubernetes.apis`.
-    #[doc(hidden)] // for the other crates
-    pub fn templates_contain(&self, text: &str) -> bool {
-        self.own_templates().chain(self.notes()).any(|(_, template)| template.contains(text))
-    }
-
-    /// Whether its templates may read `kubernetes.apis`, also through a variable.
-    #[doc(hidden)] // for the other crates
-    pub fn reads_apis(&self) -> bool {
-        [".apis", r#"["apis"]"#, "['apis']"].into_iter().any(|field| self.templates_contain(field))
-    }
-
     /// Returns the text of one of its [files](Self::files).
     pub fn file(&self, path: &str) -> Option<&str> {
         self.files.get(path).map(|text| &**text)
     }
 
-    /// Whether a file with this path is only documentation, so that rendering doesn't read it.
-    #[doc(hidden)] // for the other crates
-    pub fn is_documentation(path: &str) -> bool {
-        Role::of(path) == Role::Documentation
-    }
-
-    /// Whether a file with this path belongs to a chart.
-    pub fn has_file(path: &str) -> bool {
-        Role::of(path).is_kept()
-    }
-
     /// Whether this is one of the folders of the built-in chart. A chart of your own can also have `files`, and folders below `templates`.
-    pub fn has_folder(path: &str) -> bool {
+    pub(crate) fn has_folder(path: &str) -> bool {
         matches!(path, "templates" | "scripts" | "examples" | "dashboards")
     }
 
     /// Returns the chart's name and versions.
     pub fn info(&self) -> &ChartInfo {
         &self.info
-    }
-
-    /// Returns what a plan says about the change to this chart. `None` if it renders as the old one does.
-    #[doc(hidden)] // for the program
-    pub fn change_from(&self, old: Option<&Self>) -> Option<ChartChange> {
-        let label = |chart: &Self| match &chart.info {
-            _ if chart.is_built_in => ChartChange::BUILT_IN.to_owned(),
-            ChartInfo { name, version, .. } => format!("{name} {version}"),
-        };
-        let differs = old.map_or(!self.is_built_in, |old| old.rendered_files().ne(self.rendered_files()));
-        differs.then(|| ChartChange::new(old.map(label), label(self)))
     }
 
     fn rendered_files(&self) -> impl Iterator<Item = (&str, &str)> {
@@ -442,6 +378,59 @@ impl Chart {
     /// Returns the names and texts of the scripts that run in the pods.
     pub fn scripts(&self) -> impl Iterator<Item = (&str, &str)> {
         self.all_files().filter_map(|(path, text)| Some((path.strip_prefix("scripts/")?, text)))
+    }
+}
+
+/// The methods of [`Chart`] for rqchart's own crates.
+#[easy_ext::ext(ChartExt)]
+pub impl Chart {
+    /// Returns the values that the chart itself sets in its `values.yaml`.
+    ///
+    /// `None` if this file is that of the built-in chart, which only documents the defaults.
+    fn own_values(&self) -> Option<&str> {
+        let text = self.files.get("values.yaml")?;
+        (Some(&**text) != embedded_file("values.yaml")).then_some(text)
+    }
+
+    /// Returns the `description` in its `Chart.yaml`, or empty text.
+    fn description(&self) -> String {
+        let fields = values::file("", self.file("Chart.yaml").unwrap_or_default().as_bytes());
+        fields.values()["description"].as_str().unwrap_or_default().trim().to_owned()
+    }
+
+    /// Returns the files and folders that were left out, each with the reason.
+    fn unused(&self) -> impl Iterator<Item = (&str, Unused)> {
+        self.unused.iter().map(|(path, reason)| (&**path, *reason))
+    }
+
+    /// Replaces that list.
+    fn with_unused(self, unused: impl IntoIterator<Item = (String, Unused)>) -> Self {
+        Self { unused: unused.into_iter().collect(), ..self }
+    }
+
+    /// Whether one of its own templates, or its notes, has a text such as `kubernetes.apis`.
+    fn templates_contain(&self, text: &str) -> bool {
+        self.own_templates().chain(self.notes()).any(|(_, template)| template.contains(text))
+    }
+
+    /// Whether its templates may read `kubernetes.apis`, also through a variable.
+    fn reads_apis(&self) -> bool {
+        [".apis", r#"["apis"]"#, "['apis']"].into_iter().any(|field| self.templates_contain(field))
+    }
+
+    /// Whether a file with this path is only documentation, so that rendering doesn't read it.
+    fn is_documentation(path: &str) -> bool {
+        Role::of(path) == Role::Documentation
+    }
+
+    /// Returns what a plan says about the change to this chart. `None` if it renders as the old one does.
+    fn change_from(&self, old: Option<&Self>) -> Option<ChartChange> {
+        let label = |chart: &Self| match &chart.info {
+            _ if chart.is_built_in => BUILT_IN_CHART.to_owned(),
+            ChartInfo { name, version, .. } => format!("{name} {version}"),
+        };
+        let differs = old.map_or(!self.is_built_in, |old| old.rendered_files().ne(self.rendered_files()));
+        differs.then(|| ChartChange::new(old.map(label), label(self)))
     }
 }
 

@@ -8,13 +8,12 @@
 
 mod hunks;
 pub(crate) mod lines;
-#[doc(hidden)] // for the page's engine
 pub mod origins;
 mod pairs;
 
-use rqchart_core::diagnostic::{dotted, pointer};
+use rqchart_core::internal::diagnostic::{dotted, pointer};
+use rqchart_core::internal::schema::{Effect, Reference};
 use rqchart_core::release::Release;
-use rqchart_core::schema::{Effect, Reference};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
@@ -95,10 +94,10 @@ pub struct SettingEffect {
 /// # Example
 ///
 /// ```
-/// use rqchart::diff::{DocumentChange, diff};
+/// use rqchart::internal::diff::{DocumentChange, diff};
 /// use rqchart::{Chart, Renderer};
 /// use rqchart_core::release::{KubeVersion, Release};
-/// use rqchart_core::schema::Effect;
+/// use rqchart_core::internal::schema::Effect;
 /// use serde_json::json;
 ///
 /// let chart = Chart::embedded();

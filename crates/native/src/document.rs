@@ -1,9 +1,10 @@
 //! Rendered documents: how a template's output becomes [`Document`]s, and their order.
 
-use rqchart_core::kinds;
+use rqchart_core::internal::kinds;
 
 /// One rendered Kubernetes object, as YAML text.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Document {
     /// The template that made it, without `.tera`: `templates/statefulset.yaml`. For an entry of `extraObjects` it is
     /// `extraObjects/0.yaml`, and for an [`Application`](crate::Application) it begins with `application/`.

@@ -2,9 +2,9 @@
 
 mod quotes;
 
-use rqchart_core::diagnostic::FindingExt as _;
-use rqchart_core::diagnostic::{Code, Finding, MAX_FINDINGS};
-use rqchart_core::schema::Reference;
+use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::diagnostic::{Code, Finding, MAX_FINDINGS};
+use rqchart_core::internal::schema::Reference;
 
 use crate::values::{Merged, secrets, too_many_findings};
 pub use quotes::mark_free_text;

@@ -15,7 +15,6 @@ mod versions;
 
 use serde_json::{Value, json};
 
-#[doc(hidden)] // for the program
 pub use shapes::Shape;
 
 /// The length of a comment's line.

@@ -4,11 +4,12 @@ mod global_values;
 mod unfinished_values;
 
 use rqchart_core::diagnostic::Finding;
+use rqchart_core::internal::rules::elsewhere::REMOVED_DEFAULTS;
+use rqchart_core::internal::simulate::{self, Scenario, Simulator};
 use rqchart_core::release::{ChartInfo, Release};
-use rqchart_core::rules::elsewhere::REMOVED_DEFAULTS;
-use rqchart_core::simulate::{self, Scenario, Simulator};
 use serde_json::Value;
 
+use crate::chart::ChartExt as _;
 use crate::chart::reference;
 use crate::findings::{hide_secrets, limited, locate_all, mark_free_text, show_names, sort_by_location};
 use crate::target::Target;
@@ -76,10 +77,13 @@ impl Input<'_> {
             None => error,
         }
     }
+}
 
+/// The methods of [`Input`] for rqchart's own crates.
+#[easy_ext::ext(InputExt)]
+pub impl Input<'_> {
     /// Returns the result for values whose chart can't be loaded: that error at its line, and the mistakes in the text.
-    #[doc(hidden)] // for the program
-    pub fn without_chart(&self, error: &Finding) -> Result<Rendered, Error> {
+    fn without_chart(&self, error: &Finding) -> Result<Rendered, Error> {
         let chart = self.renderer.chart().info();
         run(self.values, self.target.check(chart), chart, |_, _| Ok(Rendered::failed(vec![error.clone()])))
     }
@@ -163,7 +167,7 @@ pub fn scenario(merged: &Merged<'_>, simulator: &Simulator) -> (Option<Scenario>
 /// # Example
 ///
 /// ```
-/// use rqchart::input::says_secrets;
+/// use rqchart::internal::input::says_secrets;
 /// use rqchart::values::Layer;
 ///
 /// assert!(says_secrets(Layer::Set("replicas=3,auth.probePassword=x")) && !says_secrets(Layer::Set("replicas=3")));

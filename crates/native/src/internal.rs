@@ -1,22 +1,25 @@
 //! Items that only the other crates of this workspace use. They can change in any release.
+//!
+//! A module with the name of one of the crate's modules has all its items, also the public ones.
 
-pub use crate::application::APPLICATION_FOLDER;
+pub use crate::application::{APPLICATION_FOLDER, ApplicationExt};
+pub use crate::connect::other_address::OtherAddress;
 pub use crate::diff::lines::{Change as LineChange, changes as changed_lines};
 pub use crate::findings::mark_free_text;
-pub use crate::install::connect::other_address::OtherAddress;
 #[cfg(feature = "load")]
-pub use crate::load::{files, helmignore::HelmIgnore, named::resolve as resolve_path};
+pub use crate::load::{files, helmignore::HelmIgnore, load_checked, named::resolve as resolve_path};
 pub use crate::objects::image::Image;
 pub use crate::plan::read::planned_sets::planned_sets;
 pub use crate::releases::pruning::pruning_notes;
-pub use crate::render::CHART_FILE;
 pub use crate::render::check::finished::reported_rules;
 pub use crate::render::check::policies::has_port;
 pub use crate::render::check::selectors::selected_databases;
+pub use crate::render::{CHART_FILE, RendererExt, TemplateJob, bundle, check, context};
 pub use crate::uploads::job_with_same_names;
 pub use crate::uploads::objects::{BucketObject, Uploader, restored_object, upload_config_maps, uploaders};
 pub use crate::values::comments::{KeyComments, key_comments};
 pub use crate::values::secrets::{Search as SecretSearch, mask_secrets};
+pub use rqchart_yaml::writer::{document as yaml_document, string as yaml_string};
 
 pub mod ownership {
     pub use crate::plan::ownership::{OWNER, Ownership, REVISION_OF, Standing, is_same};
@@ -36,4 +39,61 @@ pub mod parts {
 
 pub mod views {
     pub use crate::objects::views::*;
+}
+
+pub mod chart {
+    pub use crate::chart::*;
+}
+
+pub mod connect {
+    pub use crate::connect::*;
+}
+
+pub mod diff {
+    pub use crate::diff::*;
+}
+
+pub mod export {
+    pub use crate::export::*;
+}
+
+pub mod functions {
+    pub use crate::functions::*;
+}
+
+pub mod import {
+    pub use crate::import::*;
+}
+
+pub mod input {
+    pub use crate::input::*;
+}
+
+#[cfg(feature = "package")]
+pub mod link {
+    pub use crate::link::*;
+}
+
+pub mod objects {
+    pub use crate::objects::*;
+}
+
+pub mod plan {
+    pub use crate::plan::{internal::*, *};
+}
+
+pub mod requirements {
+    pub use crate::requirements::*;
+}
+
+pub mod uploads {
+    pub use crate::uploads::*;
+}
+
+pub mod users {
+    pub use crate::users::*;
+}
+
+pub mod values {
+    pub use crate::values::{internal::*, *};
 }

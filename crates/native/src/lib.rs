@@ -34,7 +34,7 @@
 //! They come from the text itself, from the type of each setting, from rules about several settings, and from checks of the
 //! manifests. [docs/codes.md](https://github.com/rqchart/rqchart/blob/main/docs/codes.md) explains every code.
 //!
-//! [`Findings::details`] has the rule and the correction of each, for errors and for [warnings](Manifests::warnings):
+//! [`Findings::details`] has each [`Finding`] with its rule and its correction, for errors and for [warnings](Manifests::warnings):
 //!
 //! ```
 //! use rqchart::rqchart_core::diagnostic::Correction;
@@ -53,7 +53,7 @@
 //! | --- | --- |
 //! | merge several files and `--set` flags | [`values::Layer`] |
 //! | get the objects as JSON, or as types such as those of `k8s-openapi` | [`Manifests::objects`], [`Manifest::deserialize`] |
-//! | learn what a change does to a running cluster | [`plan`] |
+//! | learn what a change does to a running cluster | [`plan`]; [`Manifest::parse`] reads the objects of a cluster |
 //! | render the `spec` of a custom resource | [`render`]; [`cluster`] for functions of kustomize and similar tools |
 //! | change a setting in a file and keep its comments | [`values::edit()`] |
 //! | check manifests that another tool has changed | [`check::check_files`] |
@@ -69,8 +69,7 @@
 //!
 //! # Features
 //!
-//! `package` adds archives of charts and links, and `load` adds [`Chart::load`]. Both are on by default.
-//! `descriptions` and `finished` have no effect.
+//! `load` adds [`Chart::load`] and [`Chart::load_for`], which read files. It is on by default, and turns on `package` to read archives.
 //!
 //! This crate turns on `preserve_order` of `serde_json` for your whole program: its maps keep their keys in the order of insertion.
 //!
@@ -87,74 +86,68 @@
 #![warn(missing_debug_implementations)]
 
 mod application;
-pub mod chart;
-pub mod cluster;
-pub mod diff;
+mod chart;
+mod connect;
+mod diff;
 mod document;
 mod error;
-pub mod export;
+mod export;
 mod findings;
-pub mod import;
-mod install;
+mod functions;
+mod import;
+mod input;
+#[doc(hidden)]
+pub mod internal;
 #[cfg(feature = "package")]
-pub mod link;
+mod link;
 #[cfg(feature = "load")]
 mod load;
 mod manifests;
-pub mod objects;
+mod objects;
 pub mod plan;
 mod releases;
 mod render;
+mod requirements;
 #[cfg(test)]
 #[path = "../../../tests/support/sample.rs"]
 #[expect(unreachable_pub, reason = "the file also belongs to a library")]
 mod sample;
 mod target;
+mod uploads;
+mod users;
 pub mod values;
 
 pub use rqchart_core;
 pub use rqchart_core::diagnostic::{Finding, Findings};
 
 pub use application::Application;
-#[doc(inline)]
 pub use chart::Chart;
-#[cfg(feature = "package")]
-#[doc(inline)]
-pub use chart::archive;
 pub use document::Document;
 pub use error::Error;
 pub use input::Input;
-pub use install::{requirements, users};
 pub use manifests::{Manifests, render};
-#[doc(inline)]
 pub use objects::Manifest;
-#[doc(hidden)] // for the program
-pub use render::TemplateJob;
-pub use render::{Operation, Rendered, Renderer, bundle, check};
+pub use render::{Operation, Rendered, Renderer};
 pub use target::Target;
 
-// For the other packages of this workspace, such as the program and the web page's engine.
-#[doc(hidden)]
-pub mod input;
-#[doc(hidden)]
-pub mod internal;
-#[doc(hidden)]
-pub mod uploads;
-#[doc(hidden)]
-pub use {diff::origins, install::connect, render::context};
-
-/// Writes JSON as a YAML document, formatted like the rendered manifests. Ends with a line break.
-pub fn yaml_document(object: &serde_json::Value) -> String {
-    rqchart_yaml::writer::document(object)
+/// Checks manifests that another tool has changed.
+pub mod check {
+    pub use crate::render::check::{Finished, check_files};
 }
 
-/// Writes text as a YAML scalar: without quotes if every reader takes it for this text, otherwise in double quotes.
+/// Renders objects of kind `RqliteCluster`, for kustomize and other tools that process manifests.
 ///
-/// ```
-/// assert_eq!(rqchart::yaml_string("rqlite"), "rqlite");
-/// assert_eq!(rqchart::yaml_string("no"), r#""no""#);
-/// ```
-#[doc(hidden)]
-pub fn yaml_string(text: &str) -> String {
-    rqchart_yaml::writer::string(text)
+/// [docs/functions.md](https://github.com/rqchart/rqchart/blob/main/docs/functions.md) describes these objects.
+pub mod cluster {
+    pub use crate::functions::{Clusters, RenderedCluster};
+
+    /// Replaces the objects in the `ResourceList` of a KRM function.
+    pub mod function {
+        pub use crate::functions::function::{Output, run};
+    }
+
+    /// Replaces the objects in a stream of manifests.
+    pub mod stream {
+        pub use crate::functions::stream::{Replaced, replace};
+    }
 }

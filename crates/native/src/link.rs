@@ -23,10 +23,10 @@ use base64::prelude::{BASE64_URL_SAFE_NO_PAD as BASE64, Engine as _};
 use flate2::Compression;
 use flate2::read::DeflateDecoder;
 use flate2::write::DeflateEncoder;
-use rqchart_core::diagnostic::{Code, Finding, dotted, is_within};
+use rqchart_core::internal::diagnostic::{Code, Finding, dotted, is_within};
+use rqchart_core::internal::schema::Reference;
 use rqchart_core::internal::{CHART_KEY, CUSTOM, remove_chart_key};
 use rqchart_core::release::KubeVersion;
-use rqchart_core::schema::Reference;
 use rqchart_yaml::writer;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -36,7 +36,6 @@ use crate::Chart;
 use crate::values::secrets;
 
 pub use crate::target::Target;
-#[doc(hidden)] // for the page's engine
 pub use custom::OwnText;
 
 /// The most characters of a link.
@@ -125,7 +124,7 @@ pub struct Shared {
 /// # Example
 ///
 /// ```
-/// use rqchart::link::{Target, open, share};
+/// use rqchart::internal::link::{Target, open, share};
 /// use serde_json::json;
 ///
 /// let users = json!([{ "username": "app", "password": "s3cret", "permissions": ["all"] }]);
@@ -142,7 +141,6 @@ pub fn share(release: &Target, values: &Value) -> Result<Shared, Box<Finding>> {
 }
 
 /// What the page knows about a link, besides its release and its values.
-#[doc(hidden)] // for the page's engine
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Sharing<'a> {
     /// A chart of your own, which the link names.
@@ -191,7 +189,6 @@ impl Sharing<'_> {
 }
 
 /// Returns how a link names a chart.
-#[doc(hidden)] // for the page's engine
 pub fn chart_id(chart: &Chart) -> String {
     format!("{}@{}", chart.info().name, chart.info().version)
 }
@@ -260,7 +257,7 @@ fn state_of(release: &Target, mut values: Value, omitted: Vec<String>) -> Result
 /// # Example
 ///
 /// ```
-/// use rqchart::link::{Target, open, packed, unpacked};
+/// use rqchart::internal::link::{Target, open, packed, unpacked};
 /// use serde_json::json;
 ///
 /// let unpacked = unpacked(&Target::default(), &json!({ "replicas": 5 })).unwrap();
@@ -281,7 +278,7 @@ fn too_large() -> Box<Finding> {
 /// # Example
 ///
 /// ```
-/// use rqchart::link::{Target, is_running, mark_running, open, share};
+/// use rqchart::internal::link::{Target, is_running, mark_running, open, share};
 ///
 /// let link = share(&Target::default(), &serde_json::json!({ "replicas": 5 })).unwrap().link;
 /// let marked = mark_running(&link);
@@ -316,7 +313,7 @@ pub fn with_scenario(link: &str, scenario: &Value) -> String {
 /// # Example
 ///
 /// ```
-/// use rqchart::link::{open, scenario, with_scenario};
+/// use rqchart::internal::link::{open, scenario, with_scenario};
 /// use serde_json::json;
 ///
 /// let link = with_scenario("v=1", &json!({ "name": "mine", "steps": [] }));

@@ -9,6 +9,7 @@ pub(crate) mod named;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use crate::chart::ChartExt as _;
 use crate::chart::{MAX_FILES, Role, Unused, archive};
 use crate::{Chart, Error};
 use helmignore::HelmIgnore;
@@ -31,36 +32,35 @@ impl Chart {
     /// # Ok::<(), rqchart::Error>(())
     /// ```
     pub fn load(path: impl AsRef<Path>) -> Result<Self, Error> {
-        Self::load_checked(path.as_ref(), &|_| Ok(()))
+        load_checked(path.as_ref(), &|_| Ok(()))
     }
+}
 
-    /// Does the same, but reads only the files and folders that pass a check.
-    ///
-    /// # Errors
-    ///
-    /// Also those of the check.
-    #[doc(hidden)] // for the program
-    pub fn load_checked(path: &Path, check: &dyn Fn(&Path) -> Result<(), Error>) -> Result<Self, Error> {
-        check(path)?;
-        let metadata = fs::metadata(path).map_err(|error| files::cannot_read(path, &error))?;
-        if !metadata.is_dir() {
-            return archive::unpack(&files::read(path)?).map_err(|error| files::not_a_chart(path, &error));
-        }
-        let root = fs::canonicalize(path).map_err(|error| files::cannot_read(path, &error))?;
-        let mut folder = Folder { path, root, check, files: Vec::new(), unused: Vec::new(), entries: 0, data_bytes: 0 };
-        folder.collect("")?;
-        if folder.files.iter().any(|(path, text)| Self::reads_files(path, text)) {
-            folder.unused.retain(|(_, reason)| *reason != Unused::Unread);
-            folder.add_folder("files")?;
-        }
-        let Folder { files, mut unused, .. } = folder;
-        if !unused.is_empty() {
-            check(&path.join(".helmignore"))?;
-            let ignored = HelmIgnore::read(path)?;
-            unused.retain(|(path, _)| !ignored.contains(path));
-        }
-        Ok(Self::from_files(files).map_err(|error| files::not_a_chart(path, &error))?.with_unused(unused))
+/// Loads a chart as [`Chart::load`] does, but reads only the files and folders that pass a check.
+///
+/// # Errors
+///
+/// Also those of the check.
+pub fn load_checked(path: &Path, check: &dyn Fn(&Path) -> Result<(), Error>) -> Result<Chart, Error> {
+    check(path)?;
+    let metadata = fs::metadata(path).map_err(|error| files::cannot_read(path, &error))?;
+    if !metadata.is_dir() {
+        return archive::unpack(&files::read(path)?).map_err(|error| files::not_a_chart(path, &error));
     }
+    let root = fs::canonicalize(path).map_err(|error| files::cannot_read(path, &error))?;
+    let mut folder = Folder { path, root, check, files: Vec::new(), unused: Vec::new(), entries: 0, data_bytes: 0 };
+    folder.collect("")?;
+    if folder.files.iter().any(|(path, text)| Chart::reads_files(path, text)) {
+        folder.unused.retain(|(_, reason)| *reason != Unused::Unread);
+        folder.add_folder("files")?;
+    }
+    let Folder { files, mut unused, .. } = folder;
+    if !unused.is_empty() {
+        check(&path.join(".helmignore"))?;
+        let ignored = HelmIgnore::read(path)?;
+        unused.retain(|(path, _)| !ignored.contains(path));
+    }
+    Ok(Chart::from_files(files).map_err(|error| files::not_a_chart(path, &error))?.with_unused(unused))
 }
 
 /// The files of a chart's folder.

@@ -7,8 +7,9 @@ use rqchart_core::diagnostic::Findings;
 use rqchart_core::topology::Topology;
 
 use crate::findings::has_error;
+use crate::render::bundle;
 use crate::values::Merged;
-use crate::{Chart, Document, Input, Manifest, Operation, Rendered, Renderer, Target, bundle, objects};
+use crate::{Chart, Document, Input, Manifest, Operation, Rendered, Renderer, Target, objects};
 
 /// Renders the manifests of a cluster with the built-in chart, as `rqchart template` does.
 ///

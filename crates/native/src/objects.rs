@@ -1,7 +1,7 @@
 //! Kubernetes objects: the type [`Manifest`], and the reader that makes it from text.
 //!
 //! All manifests come through `objects/read.rs`: [`parse`] takes rendered documents, [`parse_files`] takes files and the output
-//! of `kubectl get`, and reads them as kubectl does. What rqchart knows about each kind is in `rqchart_core::kinds`.
+//! of `kubectl get`, and reads them as kubectl does. What rqchart knows about each kind is in `rqchart_core::internal::kinds`.
 
 pub(crate) mod command_line;
 pub(crate) mod documents;
@@ -18,8 +18,9 @@ mod yaml;
 
 use std::collections::HashMap;
 
-use rqchart_core::internal::GroupKind;
-use rqchart_core::kinds;
+use rqchart_core::diagnostic::Findings;
+use rqchart_core::internal::plan::HasKind;
+use rqchart_core::internal::{GroupKind, kinds};
 use rqchart_core::plan::{ObjectChange, ObjectRef};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -72,6 +73,15 @@ impl<'a> Identity<'a> {
 }
 
 impl Manifest {
+    /// Reads the objects of a file, or of the output of `kubectl get`, as kubectl does. `name` is the text's name in findings.
+    ///
+    /// # Errors
+    ///
+    /// If the text isn't YAML or JSON, or has something that isn't a Kubernetes object.
+    pub fn parse(name: &str, text: &str) -> Result<Vec<Self>, Findings> {
+        Ok(parse_files([(name, text)])?)
+    }
+
     /// Returns what identifies the object. `namespace` is that of objects without one.
     pub(crate) fn identity<'a>(&'a self, namespace: Option<&'a str>) -> Identity<'a> {
         let namespace = self.namespace.as_deref().or(namespace).filter(|_| !self.is_cluster_scoped());
@@ -115,23 +125,6 @@ impl Manifest {
         kinds::is_cluster_scoped(&self.kind) && (self.namespace.is_none() || is_built_in())
     }
 
-    /// Returns whether it is an entry of `extraObjects`.
-    pub fn is_extra(&self) -> bool {
-        self.path.starts_with("/extraObjects/")
-    }
-
-    /// Returns the release that has got it as a part of an [`Application`](crate::Application).
-    #[doc(hidden)] // for rqchart-live and the program
-    pub fn application_of(&self) -> Option<&str> {
-        self.label(APPLICATION_LABEL)
-    }
-
-    /// Returns whether it is a part of an [`Application`](crate::Application), which another tool has rendered.
-    #[doc(hidden)] // for rqchart-live and the program
-    pub fn is_prerendered(&self) -> bool {
-        self.application_of().is_some()
-    }
-
     /// Returns whether its template has the name of a built-in one, so that it is a part of the database.
     pub(crate) fn is_from_built_in_template(&self) -> bool {
         crate::chart::embedded_file(&format!("{}.tera", self.template)).is_some()
@@ -154,29 +147,6 @@ impl Manifest {
         self.label("app.kubernetes.io/instance")
     }
 
-    /// Returns whether it is a StatefulSet that has no pods because of the setting `paused`.
-    pub fn is_paused(&self) -> bool {
-        self.annotation(PAUSED) == Some("true") && self.as_set().replicas() == 0
-    }
-
-    /// Returns whether it is the Job that binds the PVC of scheduled backups.
-    #[doc(hidden)] // for rqchart-live and the program
-    pub fn is_binder(&self) -> bool {
-        self.is_kind("Job") && self.label(BINDER_LABEL).is_some()
-    }
-
-    /// Returns whether its label says that rqchart has rendered it. Helm overwrites that label.
-    #[doc(hidden)] // for rqchart-live
-    pub fn is_from_chart(&self) -> bool {
-        self.label("app.kubernetes.io/managed-by") == Some("rqchart")
-    }
-
-    /// Returns whether it has the name label that this chart and the official one set by default.
-    #[doc(hidden)] // for the program
-    pub fn has_rqlite_label(&self) -> bool {
-        self.label("app.kubernetes.io/name") == Some("rqlite")
-    }
-
     /// Returns whether it has the labels that the chart gives to the objects of the database.
     pub(crate) fn has_database_labels(&self) -> bool {
         // Helm overwrites the label `managed-by`, and `nameOverride` changes the name.
@@ -185,41 +155,20 @@ impl Manifest {
     }
 
     /// Returns whether it has the component label of `chart.labels`.
-    #[doc(hidden)] // for rqchart-live
-    pub fn has_application_label(&self) -> bool {
+    pub(crate) fn has_application_label(&self) -> bool {
         self.label("app.kubernetes.io/component") == Some("application")
     }
 
     /// Returns its kind, namespace and name.
-    #[doc(hidden)] // for rqchart-live
     pub fn reference(&self) -> ObjectRef {
         let mut reference = ObjectRef::new(&self.kind, self.namespace.as_deref(), &self.name);
         reference.group = self.group_kind().group.map(str::to_owned);
         reference
     }
 
-    /// Returns its kind with its API group.
-    #[doc(hidden)] // for rqchart-live and the program
-    pub fn group_kind(&self) -> GroupKind<'_> {
-        GroupKind::new(self.api_group(), &self.kind)
-    }
-
-    /// Returns its kind, or an empty text if that only shares its name with one that rqchart knows. Rules ask this, and not `kind`.
-    #[doc(hidden)] // for rqchart-live and the program
-    pub fn known_kind(&self) -> &str {
-        self.group_kind().known()
-    }
-
-    /// Returns whether it has a kind that rqchart knows.
-    #[doc(hidden)] // for rqchart-live and the program
+    /// Whether it has this kind, and isn't a custom resource with the same name, as Knative's `Service` is.
     pub fn is_kind(&self, kind: &str) -> bool {
         self.kind == kind && self.known_kind() == kind
-    }
-
-    /// Returns whether a change is about it.
-    #[doc(hidden)] // for rqchart-live
-    pub fn is_changed_by(&self, change: &ObjectChange) -> bool {
-        self.has_identity(change.group_kind(), change.namespace.as_deref(), &change.name)
     }
 
     /// A missing namespace is that of the release.
@@ -230,26 +179,74 @@ impl Manifest {
             && self.namespace.as_deref().zip(namespace).is_none_or(|(one, other)| one == other)
     }
 
-    /// Returns whether a reference names it. A missing namespace is that of the release.
-    #[doc(hidden)] // for rqchart-live
-    pub fn is_named_by(&self, reference: &ObjectRef) -> bool {
-        self.has_identity(reference.group_kind(), reference.namespace.as_deref(), &reference.name)
-    }
-
     /// Returns the string at a JSON pointer.
     pub fn text(&self, pointer: &str) -> Option<&str> {
         text(&self.object, pointer)
     }
 
-    /// Returns whether its kind needs a CustomResourceDefinition.
-    #[doc(hidden)] // for rqchart-live
-    pub fn is_custom_resource(&self) -> bool {
-        kinds::is_custom_group(self.api_group())
-    }
-
     /// Returns the group of its API, such as `apps` for `apps/v1`. Empty for the core group.
     pub(crate) fn api_group(&self) -> &str {
         self.object["apiVersion"].as_str().and_then(|version| version.split_once('/')).map_or("", |(group, _)| group)
+    }
+}
+
+/// The methods of [`Manifest`] for rqchart's own crates.
+#[easy_ext::ext(ManifestExt)]
+pub impl Manifest {
+    /// Returns whether it is an entry of `extraObjects`.
+    fn is_extra(&self) -> bool {
+        self.path.starts_with("/extraObjects/")
+    }
+
+    /// Returns the release that has got it as a part of an [`Application`](crate::Application).
+    fn application_of(&self) -> Option<&str> {
+        self.label(APPLICATION_LABEL)
+    }
+
+    /// Returns whether it is a part of an [`Application`](crate::Application), which another tool has rendered.
+    fn is_prerendered(&self) -> bool {
+        self.application_of().is_some()
+    }
+
+    /// Returns whether it is a StatefulSet that has no pods because of the setting `paused`.
+    fn is_paused(&self) -> bool {
+        self.annotation(PAUSED) == Some("true") && self.as_set().replicas() == 0
+    }
+
+    /// Returns whether it is the Job that binds the PVC of scheduled backups.
+    fn is_binder(&self) -> bool {
+        self.is_kind("Job") && self.label(BINDER_LABEL).is_some()
+    }
+
+    /// Returns whether its label says that rqchart has rendered it. Helm overwrites that label.
+    fn is_from_chart(&self) -> bool {
+        self.label("app.kubernetes.io/managed-by") == Some("rqchart")
+    }
+
+    /// Returns whether it has the name label that this chart and the official one set by default.
+    fn has_rqlite_label(&self) -> bool {
+        self.label("app.kubernetes.io/name") == Some("rqlite")
+    }
+
+    /// Returns whether a change is about it.
+    fn is_changed_by(&self, change: &ObjectChange) -> bool {
+        self.has_identity(change.group_kind(), change.namespace.as_deref(), &change.name)
+    }
+
+    /// Returns whether a reference names it. A missing namespace is that of the release.
+    fn is_named_by(&self, reference: &ObjectRef) -> bool {
+        self.has_identity(reference.group_kind(), reference.namespace.as_deref(), &reference.name)
+    }
+
+    /// Returns whether its kind needs a CustomResourceDefinition.
+    fn is_custom_resource(&self) -> bool {
+        kinds::is_custom_group(self.api_group())
+    }
+}
+
+impl HasKind for Manifest {
+    fn group_kind(&self) -> GroupKind<'_> {
+        GroupKind::new(self.api_group(), &self.kind)
     }
 }
 
@@ -271,7 +268,6 @@ pub(crate) fn as_text(value: &Value) -> String {
 }
 
 /// Returns whether two manifests name the same object. One without a namespace is in that of the release, or needs none.
-#[doc(hidden)] // for rqchart-live
 pub fn is_same(one: &Manifest, other: &Manifest) -> bool {
     one.name == other.name && one.has_identity(other.group_kind(), other.namespace.as_deref(), &other.name)
 }

@@ -18,12 +18,12 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
 
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::internal::{CHART_KEY, remove_chart_key};
+use rqchart_core::internal::simulate::{self, Simulator};
+use rqchart_core::internal::{CHART_KEY, remove_chart_key, schema};
 use rqchart_core::release::{ChartInfo, Release};
+use rqchart_core::rules;
 use rqchart_core::settings::Values;
-use rqchart_core::simulate::{self, Simulator};
 use rqchart_core::topology::Topology;
-use rqchart_core::{rules, schema};
 use rqchart_yaml::writer;
 use serde_json::Value;
 
@@ -230,14 +230,6 @@ impl Renderer {
         Self { chart: Chart::embedded().into(), templates: templates::Templates::new(), stages: Arc::new(BuiltIn) }
     }
 
-    /// Lets a function run the templates of an edited chart, to limit their time and memory. The built-in ones need no limits.
-    #[doc(hidden)] // for the program
-    #[must_use]
-    pub fn with_runner(mut self, runner: fn(TemplateJob) -> Result<Vec<Document>, Error>) -> Self {
-        self.templates.runner = runner;
-        self
-    }
-
     /// Returns the chart that it renders.
     pub fn chart(&self) -> &Chart {
         &self.chart
@@ -292,14 +284,6 @@ impl Renderer {
         }
         let chart = (!self.chart.is_built_in()).then(|| Arc::clone(&self.chart));
         Ok(Rendered { topology: Some(topology), documents, findings, notes, chart })
-    }
-
-    /// Returns what the schemas alone find in values: that of the settings, and that of the chart's own values.
-    #[doc(hidden)] // for the program
-    pub fn validate(&self, values: &Value) -> Result<Vec<Finding>, Error> {
-        let SplitValues { settings, mut findings, .. } = self.split(values)?;
-        findings.extend(schema::read(&settings).err().unwrap_or_default());
-        Ok(findings)
     }
 
     /// Separates the settings from the chart's own values, and from the key that names the chart.
@@ -377,13 +361,30 @@ impl Renderer {
 
     /// Adds the findings about settings that have no mistake themselves, so that users can correct everything at once.
     fn with_other_findings(&self, mut findings: Vec<Finding>, values: &Value, release: &Release) -> Vec<Finding> {
-        if findings.len() <= rqchart_core::diagnostic::MAX_FINDINGS
+        if findings.len() <= rqchart_core::internal::diagnostic::MAX_FINDINGS
             && let Some(mut part) = schema::PartlyValid::new(values)
         {
             let topology = self.resolve(std::mem::take(&mut part.values), release);
             findings.extend(rules::findings(&topology).into_iter().filter(|finding| part.supports(finding)));
         }
         findings
+    }
+}
+
+/// The methods of [`Renderer`] for rqchart's own crates.
+#[easy_ext::ext(RendererExt)]
+pub impl Renderer {
+    /// Lets a function run the templates of an edited chart, to limit their time and memory. The built-in ones need no limits.
+    fn with_runner(mut self, runner: fn(TemplateJob) -> Result<Vec<Document>, Error>) -> Self {
+        self.templates.runner = runner;
+        self
+    }
+
+    /// Returns what the schemas alone find in values: that of the settings, and that of the chart's own values.
+    fn validate(&self, values: &Value) -> Result<Vec<Finding>, Error> {
+        let SplitValues { settings, mut findings, .. } = self.split(values)?;
+        findings.extend(schema::read(&settings).err().unwrap_or_default());
+        Ok(findings)
     }
 }
 

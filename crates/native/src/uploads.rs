@@ -7,8 +7,8 @@ use std::collections::HashMap;
 
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::rules::elsewhere::SHARED_BACKUPS;
-use rqchart_core::topology::{Topology, flag_name};
+use rqchart_core::internal::rules::elsewhere::SHARED_BACKUPS;
+use rqchart_core::internal::topology::{Topology, flag_name};
 use serde_json::Value;
 
 use crate::findings::{hide_secrets, locate, mark_free_text};

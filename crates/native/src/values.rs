@@ -43,11 +43,16 @@ use std::ops::Range;
 use rqchart_core::diagnostic::{Code, Finding, Location};
 
 pub(crate) use edit::{Outline, clear, comments, keep, remove_value, set_value};
-pub use edit::{Refusal, edit, edit_then, move_then};
+pub use edit::{Refusal, edit};
 pub(crate) use findings::too_many_findings;
 pub use layer::Layer;
 pub use merged::Merged;
-pub use set_file::set_file_paths;
+
+/// The items for rqchart's own crates.
+pub(crate) mod internal {
+    pub use super::edit::{edit_then, move_then};
+    pub use super::set_file::set_file_paths;
+}
 pub(crate) use text::quoted_length;
 
 use cursor::Cursor;

@@ -5,9 +5,10 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::thread;
 
 use proptest::prelude::*;
+use rqchart::internal::chart;
 use rqchart::values::{Layer, Merged};
 use rqchart::{
-    Chart, Document, Error, Finding, Findings, Input, Manifest, Manifests, Rendered, Renderer, Target, chart, render,
+    Chart, Document, Error, Finding, Findings, Input, Manifest, Manifests, Rendered, Renderer, Target, render,
 };
 use rqchart_core::diagnostic::Correction;
 use rqchart_core::plan::Plan;

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use rqchart::Manifest;
-use rqchart_core::diagnostic::pointer_keys;
+use rqchart_core::internal::diagnostic::pointer_keys;
 use rqchart_tests::simulated::acts::Random;
 use serde_json::{Value, json};
 

@@ -10,7 +10,8 @@ pub mod settings;
 use std::fmt;
 use std::sync::LazyLock;
 
-use rqchart::{Chart, Manifest, Renderer, objects};
+use rqchart::internal::objects;
+use rqchart::{Chart, Manifest, Renderer};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_tests::listed::CHANGES;
 use rqchart_tests::simulated::acts::Random;
@@ -185,7 +186,7 @@ fn fields(document: &Value) -> Vec<(String, &Value)> {
     let (mut found, mut next) = (vec![(String::new(), document)], 0);
     while let Some((at, value)) = found.get(next).cloned() {
         let entries = value.as_object().into_iter().flatten();
-        found.extend(entries.map(|(key, value)| (rqchart_core::diagnostic::pointer(&at, key), value)));
+        found.extend(entries.map(|(key, value)| (rqchart_core::internal::diagnostic::pointer(&at, key), value)));
         let items = value.as_array().into_iter().flatten().enumerate();
         found.extend(items.map(|(index, value)| (format!("{at}/{index}"), value)));
         next += 1;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use rqchart::Target;
-use rqchart_core::features::{FEATURES, Feature, pairs};
+use rqchart_core::internal::features::{FEATURES, Feature, pairs};
 use rqchart_tests::cache::Cache;
 use rqchart_tests::simulated::acts::Random;
 use serde_json::{Value, json};

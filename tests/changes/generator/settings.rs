@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use rqchart_core::schema::{Reference, Setting};
+use rqchart_core::internal::schema::{Reference, Setting};
 use rqchart_tests::simulated::acts::Random;
 use serde_json::{Value, json};
 

@@ -93,7 +93,7 @@ fn pointers(document: &Value) -> Vec<String> {
         match value {
             Value::Object(map) => {
                 for (key, value) in map {
-                    walk(value, &rqchart_core::diagnostic::pointer(at, key), pointers);
+                    walk(value, &rqchart_core::internal::diagnostic::pointer(at, key), pointers);
                 }
             }
             Value::Array(list) => {

@@ -16,11 +16,13 @@ mod storage;
 
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::{Code, Finding, pointer_keys};
+use rqchart_core::internal::diagnostic::CodeExt as _;
+use rqchart_core::internal::diagnostic::{Code, Finding, pointer_keys};
+use rqchart_core::internal::rules;
+use rqchart_core::internal::schema::{self, Dialect};
 use rqchart_core::release::{ApiVersions, KubeVersion, Release};
-use rqchart_core::schema::{self, Dialect};
 use rqchart_core::settings::ApiVersion;
-use rqchart_core::{rules, topology::Topology};
+use rqchart_core::topology::Topology;
 use rqchart_tests::version;
 use serde_json::{Value, json};
 
@@ -154,7 +156,7 @@ fn an_unsupported_field_is_an_error_and_one_behind_a_feature_gate_a_warning() {
             match &found[..] {
                 [] => assert!(minor >= on, "there is no finding about {path} in 1.{minor}"),
                 [one] => {
-                    let path = rqchart_core::diagnostic::dotted(path);
+                    let path = rqchart_core::internal::diagnostic::dotted(path);
                     assert!(
                         minor < on && one.starts_with(&format!("{severity}[kubernetes-too-old]: {path}: ")),
                         "{one}"

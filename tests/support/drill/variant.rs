@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use rqchart::chart::embedded_file;
+use rqchart::internal::chart::embedded_file;
 use rqchart::values::{Layer, merge};
 use serde_json::Value;
 

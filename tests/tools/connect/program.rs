@@ -4,7 +4,8 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-use rqchart::{Manifest, connect};
+use rqchart::Manifest;
+use rqchart::internal::connect;
 use rqchart_tests::programs;
 use serde_json::Value;
 use tempfile::TempDir;

@@ -1,6 +1,6 @@
 //! The table of rqlite's bugs in docs/rqlite-bugs.md.
 
-use rqchart_core::rqlited::{BUGS, Bug, Remedy};
+use rqchart_core::internal::rqlited::{BUGS, Bug, Remedy};
 
 pub(super) fn table() -> String {
     let mut table = String::from("| issue | fixed in | what happens | until then |\n| --- | --- | --- | --- |\n");

@@ -1,9 +1,8 @@
 //! `docs/codes.md`: the reference of all ids.
 
-use rqchart_core::diagnostic::{Example, Input, Rule};
-use rqchart_core::ids::{Id, IdKind};
-use rqchart_core::manual;
-use rqchart_core::rules;
+use rqchart_core::internal::diagnostic::{Example, Input, Rule};
+use rqchart_core::internal::ids::{Id, IdKind};
+use rqchart_core::internal::{manual, rules};
 
 use crate::ids;
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use rqchart_core::internal::schema::{Dialect, generate};
 use rqchart_core::internal::with_chart_key;
-use rqchart_core::schema::{Dialect, generate};
 use serde_json::{Map, Value, json};
 
 pub(super) fn schema() -> Value {

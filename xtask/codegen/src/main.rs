@@ -19,7 +19,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use rqchart_core::schema::{Dialect, Reference, generate};
+use rqchart_core::internal::schema::{Dialect, Reference, generate};
 
 const HELP: &str = "\
 codegen                    write all files that are generated from Rust types

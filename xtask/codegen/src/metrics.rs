@@ -1,6 +1,6 @@
 //! The table of metrics in docs/monitoring.md.
 
-use rqchart_core::metrics::METRICS;
+use rqchart_core::internal::metrics::METRICS;
 
 pub(super) fn table() -> String {
     let mut table = String::new();

@@ -1,6 +1,6 @@
 //! The table of settings in the chart's README.
 
-use rqchart_core::schema::{Reference, Setting};
+use rqchart_core::internal::schema::{Reference, Setting};
 use serde_json::{Value, json};
 
 pub(super) fn table(reference: &Reference) -> String {

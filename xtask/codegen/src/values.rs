@@ -1,7 +1,7 @@
 //! `chart/values.yaml`: every setting with its default and description.
 
-use rqchart::yaml_string;
-use rqchart_core::schema::Reference;
+use rqchart::internal::yaml_string;
+use rqchart_core::internal::schema::Reference;
 use serde_json::Value;
 
 pub(super) fn yaml(reference: &Reference) -> String {

@@ -33,7 +33,7 @@ fn collect(root: &Value, schema: &Value, path: &str, paths: &mut Vec<String>) {
 
 #[test]
 fn the_page_of_all_settings_has_each_setting_of_the_schema() {
-    let (schema, mut paths) = (rqchart_core::schema::document(), Vec::new());
+    let (schema, mut paths) = (rqchart_core::internal::schema::document(), Vec::new());
     collect(schema, schema, "", &mut paths);
     assert!(paths.iter().any(|path| path == ".backup.scheduled.s3.bucket"));
     paths.retain(|path| !include_str!("../../../chart/README.md").contains(&format!("\n| `{}` |", &path[1..])));

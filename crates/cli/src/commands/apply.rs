@@ -15,7 +15,7 @@ use crate::input::sources::Sources;
 use crate::live::ConnectionArgs;
 use crate::live::change::{ChangeArgs, EXIT_CODES};
 use crate::plan::side::template_command;
-use crate::release::{Operation, Release, Releases};
+use crate::release::{Operation, ReleaseInput, Releases};
 use crate::verdict::Verdict;
 use crate::{output, report};
 use stored_values::StoredValues;
@@ -189,7 +189,7 @@ impl ApplyArgs {
     }
 
     /// Returns the command that renders the same, for the steps of another tool.
-    fn template_source(&self, releases: &Releases<'_>, release: &Release<'_>) -> Source {
+    fn template_source(&self, releases: &Releases<'_>, release: &ReleaseInput<'_>) -> Source {
         let mut arguments = ReleaseArgs { name: Some(release.target.name.clone()), place: releases.place.clone() };
         if !releases.sources.reuses() {
             return template_command(&arguments, &self.values, SecretSearch::Wide);

@@ -7,11 +7,12 @@ use std::path::{Component, Path, PathBuf};
 use std::{env, fs};
 
 use clap::{Args, Subcommand};
-use rqchart::cluster::parameters::{self, Parameter};
-use rqchart::cluster::{Clusters, KIND, stream};
-use rqchart::{Renderer, Target, objects};
+use rqchart::internal::functions::parameters::{self, Parameter};
+use rqchart::internal::functions::{Clusters, KIND, stream};
+use rqchart::internal::objects;
+use rqchart::{Renderer, Target};
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::manual::MANUAL;
+use rqchart_core::internal::manual::MANUAL;
 use serde_json::Value;
 
 use crate::failure::Failure;

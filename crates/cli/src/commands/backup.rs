@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
-use rqchart_core::diagnostic::printable;
+use rqchart_core::internal::diagnostic::printable;
 
 use crate::failure::Failure;
 use crate::live::{self, ClusterArgs, text};

@@ -7,8 +7,8 @@ use std::fs;
 use std::path::{self, Path, PathBuf};
 
 use clap::Args;
-use rqchart::chart;
-use rqchart_core::plan::quoted;
+use rqchart::internal::chart;
+use rqchart_core::internal::plan::quoted;
 use rqchart_core::settings::DnsLabel;
 
 use crate::failure::Failure;
@@ -46,7 +46,7 @@ pub(crate) fn run(args: &CreateArgs) -> Result<Verdict, Failure> {
         return convert(copy, &args.dir);
     }
     let files: Vec<_> = if args.extend {
-        let name = rqchart::yaml_string(&name_for(&args.dir));
+        let name = rqchart::internal::yaml_string(&name_for(&args.dir));
         STARTER.map(|(path, text)| (path.to_owned(), text.replace("NAME", &name))).into()
     } else {
         chart::embedded_files().map(|(path, text)| (path.to_owned(), text.to_owned())).collect()

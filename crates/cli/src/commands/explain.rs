@@ -4,14 +4,14 @@
 mod tests;
 
 use clap::Args;
-use rqchart::chart::CUSTOM_SCHEMA;
+use rqchart::internal::chart::CUSTOM_SCHEMA;
+use rqchart::internal::chart::ChartExt as _;
 use rqchart::{Chart, values};
-use rqchart_core::diagnostic::{self, Example, Input};
-use rqchart_core::ids::{Id, IdKind};
-use rqchart_core::internal::{CHART_KEY, CUSTOM, with_chart_key};
-use rqchart_core::manual;
-use rqchart_core::schema::{Reference, Setting};
-use rqchart_core::search::{Topic, search};
+use rqchart_core::internal::diagnostic::{self, Example, Input};
+use rqchart_core::internal::ids::{Id, IdKind};
+use rqchart_core::internal::schema::{Reference, Setting};
+use rqchart_core::internal::search::{Topic, search};
+use rqchart_core::internal::{CHART_KEY, CUSTOM, manual, with_chart_key};
 use serde_json::Value;
 
 use crate::failure::Failure;

@@ -1,8 +1,8 @@
 //! `rqchart fn`: a KRM function for kustomize and kpt.
 
 use clap::Args;
-use rqchart::cluster::function;
-use rqchart_core::manual::MANUAL;
+use rqchart::internal::functions::function;
+use rqchart_core::internal::manual::MANUAL;
 
 use crate::failure::Failure;
 use crate::flags::PlaceArgs;
@@ -31,5 +31,5 @@ pub(crate) fn run(args: &FunctionArgs) -> Result<Verdict, Failure> {
     // kustomize doesn't show the findings in the list.
     report::findings(&result.findings);
     output::print(&result.text)?;
-    Ok(if rqchart::input::has_error(&result.findings) { Verdict::Findings } else { Verdict::Fine })
+    Ok(if rqchart::internal::input::has_error(&result.findings) { Verdict::Findings } else { Verdict::Fine })
 }

@@ -4,8 +4,9 @@ use std::num::NonZeroUsize;
 
 use clap::{Args, Subcommand, ValueEnum};
 use rqchart::Manifest;
-use rqchart::plan::state;
-use rqchart_core::plan::SetRole;
+use rqchart::internal::objects::ManifestExt as _;
+use rqchart::internal::plan::state;
+use rqchart_core::internal::plan::SetRole;
 use rqchart_live::{Cluster, Revision, RevisionStatus, Timestamp, VersionRecord};
 use serde::{Serialize, Serializer};
 use serde_json::json;
@@ -179,7 +180,7 @@ pub(crate) fn get(args: &GetArgs) -> Result<Verdict, Failure> {
             }
             let values = if *no_defaults { &given } else { &it.values };
             match output {
-                ValuesFormat::Yaml => rqchart::yaml_document(values),
+                ValuesFormat::Yaml => rqchart::internal::yaml_document(values),
                 ValuesFormat::Json => report::json::indented(values),
             }
         }),
@@ -189,7 +190,7 @@ pub(crate) fn get(args: &GetArgs) -> Result<Verdict, Failure> {
 }
 
 fn stream(objects: &[Manifest]) -> String {
-    objects.iter().map(|manifest| format!("---\n{}", rqchart::yaml_document(&manifest.object))).collect()
+    objects.iter().map(|manifest| format!("---\n{}", rqchart::internal::yaml_document(&manifest.object))).collect()
 }
 
 fn print_part(args: &ClusterArgs, number: Option<u32>, part: impl Fn(&Revision) -> String) -> Result<Verdict, Failure> {

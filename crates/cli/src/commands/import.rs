@@ -1,12 +1,13 @@
 //! `rqchart import`: the settings of another tool → values.
 
 use clap::{Args, Subcommand};
-use rqchart::import::helm::{self, PodPasswords};
-use rqchart::import::{Shape, manifests};
-use rqchart::plan::{scripts_of, unseen_kinds};
+use rqchart::internal::import::helm::{self, PodPasswords};
+use rqchart::internal::import::{Shape, manifests};
+use rqchart::internal::objects;
+use rqchart::internal::plan::{scripts_of, unseen_kinds};
 use rqchart::values::{self, Layer};
-use rqchart::{Findings, Manifest, objects};
-use rqchart_core::plan::quoted;
+use rqchart::{Findings, Manifest};
+use rqchart_core::internal::plan::quoted;
 use serde_json::json;
 
 use crate::failure::Failure;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use clap::Args;
-use rqchart_core::diagnostic::printable;
+use rqchart_core::internal::diagnostic::printable;
 use rqchart_live::{LogLine, LogOptions};
 
 use crate::failure::Failure;

@@ -2,7 +2,8 @@
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Args, Command};
-use rqchart::{Chart, Operation, Renderer, chart, values};
+use rqchart::internal::chart;
+use rqchart::{Chart, Operation, Renderer, values};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::simulate::Simulator;
 

@@ -5,7 +5,7 @@ pub(crate) mod check;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgAction, Args};
-use rqchart::archive;
+use rqchart::internal::chart::archive;
 
 use crate::failure::Failure;
 use crate::flags::ChartArgs;

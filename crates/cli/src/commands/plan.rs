@@ -4,12 +4,14 @@ use std::path::Path;
 
 use clap::{Args, ValueEnum};
 use rqchart::Manifest;
+use rqchart::internal::plan::{self, text};
 use rqchart::internal::{SecretSearch, planned_sets};
-use rqchart::plan::{self, text};
+use rqchart_core::internal::plan::SetChart as _;
+use rqchart_core::internal::plan::StepExt as _;
+use rqchart_core::internal::plan::{ChartChange, KubeContext, Plan, PlanVerdict, Source, Sources, quoted};
+use rqchart_core::internal::rules::elsewhere::OUTDATED_SCRIPTS;
 use rqchart_core::internal::{PlannedSet, script_for_sets};
-use rqchart_core::plan::{ChartChange, KubeContext, Plan, PlanVerdict, Source, Sources, quoted};
 use rqchart_core::release::KubeVersion;
-use rqchart_core::rules::elsewhere::OUTDATED_SCRIPTS;
 use rqchart_core::settings::DnsLabel;
 
 use crate::failure::Failure;

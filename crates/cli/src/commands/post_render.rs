@@ -1,8 +1,8 @@
 //! `rqchart post-render`: a post-renderer for Helm.
 
 use clap::Args;
-use rqchart::cluster::stream;
-use rqchart_core::manual::MANUAL;
+use rqchart::internal::functions::stream;
+use rqchart_core::internal::manual::MANUAL;
 
 use crate::failure::Failure;
 use crate::flags::PlaceArgs;

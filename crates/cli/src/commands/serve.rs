@@ -36,7 +36,7 @@ pub(crate) fn run(args: &ServeArgs) -> Result<Verdict, Failure> {
     let mut files = page::files()?;
     if let Some(path) = &args.chart.path {
         let chart = chart::load(&args.chart)?;
-        files.insert(0, (HOSTED_CHART, rqchart::archive::pack(&chart).leak()));
+        files.insert(0, (HOSTED_CHART, rqchart::internal::chart::archive::pack(&chart).leak()));
         rqchart::Renderer::new(chart).map_err(|error| Failure::chart(path, &error))?;
     }
     let files = Arc::new(files);

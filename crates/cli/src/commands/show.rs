@@ -1,7 +1,7 @@
 //! `rqchart show`: parts of a chart.
 
 use clap::{Args, Subcommand};
-use rqchart::chart;
+use rqchart::internal::chart;
 
 use crate::failure::Failure;
 use crate::flags::ChartArgs;

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use clap::{Args, ValueEnum};
-use rqchart::{input, link, values};
-use rqchart_core::simulate::{
+use rqchart::internal::{input, link};
+use rqchart::values;
+use rqchart_core::internal::simulate::{
     self, Scenario, Score, Search, Simulator, Trace, Verdict as Outcome, builtin, permanent_faults,
 };
 use serde_json::json;

@@ -3,8 +3,9 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use rqchart::bundle::{files, stream};
-use rqchart::{Document, objects};
+use rqchart::Document;
+use rqchart::internal::bundle::{files, stream};
+use rqchart::internal::objects;
 use serde_json::json;
 
 use crate::failure::Failure;

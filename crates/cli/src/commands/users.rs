@@ -10,11 +10,11 @@ use std::io::{self, IsTerminal};
 use std::path::Path;
 
 use clap::Args;
+use rqchart_core::internal::rules::is_bcrypt_hash;
+use rqchart_core::internal::schema::Reference;
+use rqchart_core::internal::topology::{BACKUP_USER, CDC_PERMISSION, MEMBER_USER, PROBE_USER};
 use rqchart_core::internal::{POD_USERS, is_harmful_without_password};
-use rqchart_core::rules::is_bcrypt_hash;
-use rqchart_core::schema::Reference;
 use rqchart_core::settings::{Auth, DnsLabel, DnsName, Password, Permission, User, Username};
-use rqchart_core::topology::{BACKUP_USER, CDC_PERMISSION, MEMBER_USER, PROBE_USER};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -86,18 +86,16 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
     let has_random = permissions.keys().any(|name| name != "*" && !passwords.contains_key(name));
     let renews_any = names.iter().any(|name| !passwords.contains_key(*name));
     let mut password = |name: &str| passwords.remove(name).map_or_else(random::password, Ok);
-    let mut auth = Auth {
-        probe_password: Some(password(PROBE_USER)?),
-        member_password: Some(password(MEMBER_USER)?),
-        backup_password: Some(password(BACKUP_USER)?),
-        anonymous: permissions.remove("*").unwrap_or_default(),
-        ..Auth::default()
-    };
+    let mut auth = Auth::default();
+    auth.probe_password = Some(password(PROBE_USER)?);
+    auth.member_password = Some(password(MEMBER_USER)?);
+    auth.backup_password = Some(password(BACKUP_USER)?);
+    auth.anonymous = permissions.remove("*").unwrap_or_default();
     for (name, permissions) in permissions {
         let password = password(&name)?;
-        auth.users.push(User { username: Username::new(name).expect("it was checked"), password, permissions });
+        auth.users.push(User::new(Username::new(name).expect("it was checked"), password, permissions));
     }
-    write(args.output.as_deref().expect("it is required"), &rqchart::yaml_document(&secret(args, &auth)))?;
+    write(args.output.as_deref().expect("it is required"), &rqchart::internal::yaml_document(&secret(args, &auth)))?;
     if renews_any {
         report::note(
             "this Secret has new random passwords. If it replaces one that is in use, clients and pods can't log in: \
@@ -115,8 +113,8 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
 
 /// Returns the Secret, with the keys that applications read.
 fn secret(args: &UsersArgs, auth: &Auth) -> Value {
-    let mut secret = rqchart::users::secret(&args.secret, args.namespace.as_deref(), auth);
-    rqchart::users::add_client_keys(&mut secret, auth, args.address.as_deref());
+    let mut secret = rqchart::internal::users::secret(&args.secret, args.namespace.as_deref(), auth);
+    rqchart::internal::users::add_client_keys(&mut secret, auth, args.address.as_deref());
     secret
 }
 

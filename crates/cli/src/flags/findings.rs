@@ -1,9 +1,9 @@
 //! `--strict` and `--allow`: which findings are reported, and which of them make a command fail.
 
 use clap::Args;
-use rqchart_core::diagnostic::FindingExt as _;
-use rqchart_core::diagnostic::{Code, Finding, closest};
-use rqchart_core::rules;
+use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::diagnostic::{Code, Finding, closest};
+use rqchart_core::internal::rules;
 
 use crate::verdict::Verdict;
 

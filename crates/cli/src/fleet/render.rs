@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use rqchart::uploads::{Destinations, Upload};
+use rqchart::internal::uploads::{Destinations, Upload};
 use rqchart::{Rendered, Target};
 use rqchart_core::diagnostic::Finding;
 

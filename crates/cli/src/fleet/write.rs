@@ -5,7 +5,7 @@ use std::fs;
 use std::io::{self, Seek, Write};
 use std::path::Path;
 
-use rqchart::bundle;
+use rqchart::internal::bundle;
 use tempfile::SpooledTempFile;
 
 use super::{Fleet, Options};

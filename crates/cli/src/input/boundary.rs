@@ -9,7 +9,7 @@ use std::path::{self, Path, PathBuf};
 use std::sync::OnceLock;
 use std::{env, fs};
 
-use rqchart::chart::OciReference;
+use rqchart::internal::chart::OciReference;
 
 use crate::failure::Failure;
 use tracked::Tracked;
@@ -161,7 +161,7 @@ fn is_listed(address: &OciReference, list: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use rqchart::chart::ChartReference;
+    use rqchart::internal::chart::ChartReference;
 
     use super::*;
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use rqchart::Chart;
-use rqchart::chart::{ChartReference, OciReference};
+use rqchart::internal::chart::{ChartReference, OciReference};
 use rqchart::internal::files;
 
 use super::boundary;
@@ -110,11 +110,11 @@ fn pull(address: &OciReference, _: &ChartArgs) -> Result<(Chart, ChartReference)
 /// Reads a folder or an archive within the [`boundary`].
 pub(crate) fn load_path(path: &Path) -> Result<Chart, rqchart::Error> {
     let check = |path: &Path| boundary::check(path).map_err(|failure| files::error(failure.to_string()));
-    Chart::load_checked(path, &check)
+    rqchart::internal::load_checked(path, &check)
 }
 
 pub(crate) fn unpack(path: &Path, bytes: &[u8]) -> Result<Chart, Failure> {
-    rqchart::archive::unpack(bytes).map_err(|error| Failure::chart(path, &error))
+    rqchart::internal::chart::archive::unpack(bytes).map_err(|error| Failure::chart(path, &error))
 }
 
 /// Helm and Flux need a semantic version.

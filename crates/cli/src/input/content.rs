@@ -2,7 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use rqchart::{Chart, export, objects};
+use rqchart::Chart;
+use rqchart::internal::{export, objects};
 
 use super::{chart, files};
 use crate::failure::Failure;

@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-use rqchart::internal::HelmIgnore;
-use rqchart::{Chart, chart};
+use rqchart::Chart;
+use rqchart::internal::chart::ChartExt as _;
+use rqchart::internal::{HelmIgnore, chart};
 
 use crate::failure::Failure;
 use crate::report;

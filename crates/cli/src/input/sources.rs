@@ -1,13 +1,14 @@
 //! The sources that the value flags name: presets, a link, files and `--set` flags. Files with manifests are the application.
 
-use rqchart::chart::examples;
-use rqchart::input::CHART_VALUES;
-use rqchart::link::{self, State};
+use rqchart::internal::ApplicationExt as _;
+use rqchart::internal::chart::examples;
+use rqchart::internal::input::CHART_VALUES;
+use rqchart::internal::link::{self, State};
+use rqchart::internal::values::{self, Layer};
 use rqchart::values::Merged;
-use rqchart::values::{self, Layer};
 use rqchart::{Application, Chart, Target};
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::rules::elsewhere::EMPTY_INPUT;
+use rqchart_core::internal::rules::elsewhere::EMPTY_INPUT;
 use serde_json::Value;
 
 use super::files::{display_name, is_pipe};
@@ -133,7 +134,7 @@ impl<'a> Sources<'a> {
 impl Sources<'_> {
     /// Puts values below all others.
     pub(crate) fn reuse(&mut self, values: &Value) {
-        self.reused = Some(rqchart::yaml_document(values));
+        self.reused = Some(rqchart::internal::yaml_document(values));
     }
 
     /// Takes the manifests that the release has, unless `-f` has others, or an empty file in their place.

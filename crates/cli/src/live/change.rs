@@ -5,9 +5,9 @@ use std::ops::ControlFlow::{self, Break, Continue};
 use std::path::PathBuf;
 
 use clap::Args;
-use rqchart::connect;
-use rqchart::plan::text;
-use rqchart_core::diagnostic::closest;
+use rqchart::internal::connect;
+use rqchart::internal::objects::ManifestExt as _;
+use rqchart_core::internal::diagnostic::closest;
 use rqchart_live::{
     ApplyOptions, Change, Cluster, Desired, FirstCopy, Obstacle, Problem, ProblemKind, Proposal, Revision, Status,
     Unfinished, WorkloadStatus,
@@ -231,7 +231,7 @@ fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<
         print_prose(&format!("\nIf {owner} has only left its marks behind, add --take-over."))?;
         return Ok(Some(Verdict::NeedsSteps));
     }
-    print_prose(&format!("Plan for {release}\n{}", text::direct(&change.plan)))?;
+    print_prose(&format!("Plan for {release}\n{}", rqchart_core::internal::plan::direct_text(&change.plan)))?;
     let risks: String =
         desired.features().iter().filter(|it| it.is_risk).map(|it| format!("  ! {}\n", it.text)).collect();
     if change.is_install() && !risks.is_empty() {

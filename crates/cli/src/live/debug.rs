@@ -3,7 +3,7 @@
 use std::fmt;
 use std::io::{self, Write as _};
 
-use rqchart_core::diagnostic::printable;
+use rqchart_core::internal::diagnostic::printable;
 use rqchart_live::Timestamp;
 use tracing::field::Field;
 use tracing::{Event, Metadata, Subscriber, span};

@@ -1,6 +1,6 @@
 //! The screen of `rqchart status`: the headline, the pods, the application, backups and certificates, and the problems.
 
-use rqchart_core::diagnostic::printable;
+use rqchart_core::internal::diagnostic::printable;
 use rqchart_live::{Backups, PodStatus, Problem, ProblemKind, Role, Status, Timestamp, WorkloadStatus};
 use serde::Serialize;
 

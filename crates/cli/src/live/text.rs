@@ -1,8 +1,8 @@
 //! Tables, sizes and results of comparisons, for reading. Text from a cluster can't control the terminal.
 
 use rqchart::internal::Image;
-pub(crate) use rqchart_core::capacity::size_text as size;
-use rqchart_core::diagnostic::printable;
+pub(crate) use rqchart_core::internal::capacity::size_text as size;
+use rqchart_core::internal::diagnostic::printable;
 use rqchart_live::{Comparison, Content, Difference, TableDifference, Timestamp};
 
 use crate::report::Width;

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use rqchart::bundle::{self, KUSTOMIZATION};
+use rqchart::internal::bundle::{self, KUSTOMIZATION};
 use serde::Deserialize;
 use serde_json::Value;
 

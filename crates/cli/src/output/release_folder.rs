@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use rqchart::internal::APPLICATION_FOLDER;
-use rqchart::{bundle, objects};
+use rqchart::internal::objects::ManifestExt as _;
+use rqchart::internal::{APPLICATION_FOLDER, bundle, objects};
 use rqchart_core::topology::Topology;
 
 use super::changes::Changes;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs::DirEntry;
 use std::path::{Path, PathBuf};
 
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::quoted;
 
 use crate::failure::Failure;
 use crate::input::content::is_manifest_name;

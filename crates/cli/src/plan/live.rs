@@ -3,10 +3,13 @@
 //! Objects are looked for by the release's label, and by the names of the new objects: other tools overwrite labels. If nothing
 //! is found, the release may have another name or namespace, so the other rqlite releases are looked for, too.
 
+use rqchart::Manifest;
+use rqchart::internal::objects as manifests;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::ownership::{Ownership, Standing, is_same};
-use rqchart::plan::{inventory, left_claims};
-use rqchart::{Manifest, objects as manifests};
-use rqchart_core::kinds;
+use rqchart::internal::plan::{inventory, left_claims};
+use rqchart_core::internal::kinds;
+use rqchart_core::internal::plan::HasKind as _;
 
 use super::kubectl::{self, Answer, FORBIDDEN, Kubectl};
 use crate::failure::Failure;

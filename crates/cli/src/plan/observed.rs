@@ -5,9 +5,9 @@
 use std::collections::HashSet;
 
 use rqchart::Manifest;
+use rqchart::internal::plan::LAST_APPLIED;
+use rqchart::internal::plan::inventory::{claim_prefixes, needs_classes, needs_volumes, pod_selector};
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::plan::LAST_APPLIED;
-use rqchart::plan::inventory::{claim_prefixes, needs_classes, needs_volumes, pod_selector};
 
 use super::kubectl::{Answer, FORBIDDEN};
 use super::live::{LiveObjects, ReleaseQuery, parse};

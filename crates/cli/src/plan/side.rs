@@ -3,13 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use rqchart::check::check_files;
-use rqchart::cluster::is_cluster;
-use rqchart::internal::SecretSearch;
-use rqchart::objects;
+use rqchart::internal::chart::ChartExt as _;
+use rqchart::internal::functions::is_cluster;
+use rqchart::internal::{SecretSearch, objects};
 use rqchart::values::Layer;
 use rqchart::{Chart, Manifest, Renderer};
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::plan::{ChartChange, HelmRelease, Source, quoted};
+use rqchart_core::internal::plan::{ChartChange, HelmRelease, Source, quoted};
 use rqchart_core::release::ApiVersions;
 
 use super::folder;
@@ -179,7 +179,7 @@ impl Side {
         let (name, object) = match self {
             Self::Manifests(Ok(manifests), _) => {
                 let sets = manifests.iter().filter(|manifest| manifest.is_kind("StatefulSet"));
-                let set = sets.min_by_key(|set| !rqchart::plan::inventory::is_database(set))?;
+                let set = sets.min_by_key(|set| !rqchart::internal::plan::inventory::is_database(set))?;
                 (set.release()?, set)
             }
             Self::Clusters(manifests, _) => {

@@ -5,7 +5,7 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 
-use rqchart::chart::{ChartReference, NamedChart, OciReference};
+use rqchart::internal::chart::{ChartReference, NamedChart, OciReference};
 use rqchart::internal::resolve_path;
 use rqchart::{Chart, Finding, Renderer};
 

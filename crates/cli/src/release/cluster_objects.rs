@@ -4,10 +4,11 @@
 use std::collections::HashSet;
 use std::path::Path;
 
-use rqchart::chart::NamedChart;
-use rqchart::cluster::{Clusters, RenderedCluster, is_cluster, stream};
-use rqchart::uploads::Upload;
-use rqchart::{Manifest, Renderer, Target, objects};
+use rqchart::internal::chart::NamedChart;
+use rqchart::internal::functions::{Clusters, RenderedCluster, is_cluster, stream};
+use rqchart::internal::objects;
+use rqchart::internal::uploads::Upload;
+use rqchart::{Manifest, Renderer, Target};
 use rqchart_core::diagnostic::Finding;
 
 use super::charts::Charts;

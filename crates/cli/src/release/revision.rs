@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-use rqchart::chart::ChartReference;
+use rqchart::internal::chart::ChartReference;
 use rqchart::internal::resolve_path;
 use rqchart_live::CurrentValues;
 
 use super::charts::LoadedChart;
-use super::{Release, Releases};
+use super::{ReleaseInput, Releases};
 use crate::failure::Failure;
 use crate::input::files::relative_path;
 use crate::report::note;
@@ -37,7 +37,7 @@ impl Releases<'_> {
     }
 
     /// Returns the value of the key `chart` that would name a release's chart in its last values file.
-    pub(crate) fn recorded_source(&self, release: &Release<'_>) -> Option<String> {
+    pub(crate) fn recorded_source(&self, release: &ReleaseInput<'_>) -> Option<String> {
         match &release.chart_source {
             // A pipe has no path that works again.
             Some(ChartReference::Path(path)) if !path.is_file() && !path.is_dir() => None,

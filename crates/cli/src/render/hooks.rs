@@ -1,7 +1,8 @@
 //! The Helm hooks among rendered documents.
 
+use rqchart::internal::objects;
 use rqchart::internal::parts::{kubectl_warning, take_hooks};
-use rqchart::{Document, Manifest, objects};
+use rqchart::{Document, Manifest};
 
 use crate::report;
 

@@ -9,7 +9,9 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 use std::{fs, thread};
 
-use rqchart::{Chart, Document, Error, Renderer, TemplateJob};
+use rqchart::internal::RendererExt as _;
+use rqchart::internal::TemplateJob;
+use rqchart::{Chart, Document, Error, Renderer};
 
 /// A release takes about a millisecond. A busy machine doesn't add to this time.
 const MAX_CPU_TIME: Duration = Duration::from_millis(900);
@@ -85,6 +87,7 @@ fn cpu_time(thread: &Path) -> Option<Duration> {
 
 #[cfg(test)]
 mod tests {
+    use rqchart::internal::RendererExt as _;
     use rqchart::{Input, Target};
 
     use super::*;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use rqchart::internal::CHART_FILE;
 use rqchart::internal::files::normalized;
-use rqchart_core::diagnostic::{Finding, Location, printable};
+use rqchart_core::internal::diagnostic::{Finding, Location, printable};
 use sha2::{Digest, Sha256};
 
 /// One cluster or set of manifests, and the findings about it.

@@ -5,7 +5,7 @@
 
 use std::slice;
 
-use rqchart_core::diagnostic::printable;
+use rqchart_core::internal::diagnostic::printable;
 
 use super::checked::{Checked, unique};
 use super::text::{self, Style};

@@ -87,7 +87,9 @@ pub(crate) fn show_waiting(reason: &str) {
 /// Shows the states of the pods. Long lines are cut.
 #[cfg(feature = "live")]
 pub(crate) fn show_pods(lines: &[String]) {
-    redraw(|status| status.pods = lines.iter().map(|line| rqchart_core::diagnostic::printable(line)).collect());
+    redraw(|status| {
+        status.pods = lines.iter().map(|line| rqchart_core::internal::diagnostic::printable(line)).collect()
+    });
 }
 
 /// Erases the lines of the status.

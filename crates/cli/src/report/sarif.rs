@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use rqchart_core::diagnostic::Code;
-use rqchart_core::manual::MANUAL;
+use rqchart_core::internal::manual::MANUAL;
 use serde_json::{Value, json};
 
 use super::checked::{Annotation, Checked, Repository, annotations};

@@ -2,8 +2,8 @@
 
 use std::io::{self, IsTerminal};
 
-use rqchart_core::diagnostic::printable;
-use rqchart_core::rules;
+use rqchart_core::internal::diagnostic::printable;
+use rqchart_core::internal::rules;
 
 use super::checked::Unique;
 use super::wrap::Width;

@@ -3,9 +3,10 @@
 use std::path::PathBuf;
 
 use rqchart::Manifest;
-use rqchart::plan::{self, Plan, PlanVerdict, Sources};
+use rqchart::internal::plan::{self, Plan, PlanVerdict, Sources};
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::plan::{KubeContext, Source};
+use rqchart_core::internal::plan::SetChart as _;
+use rqchart_core::internal::plan::{KubeContext, Source};
 use rqchart_core::release::KubeVersion;
 
 use super::inputs::BothInputs;
@@ -166,7 +167,13 @@ impl Planner<'_> {
             new: applied.as_ref().map_or(Source::Unknown, |applied| applied.source(objects)),
         };
         let version = self.inputs.new.place.kube_version.as_deref().and_then(KubeVersion::parse);
-        let mut plan = plan::plan_for(old, manifests(new), version.unwrap_or(KubeVersion::DEFAULT), sources);
+        let mut plan = plan::plan_with(
+            old,
+            manifests(new),
+            version.unwrap_or(KubeVersion::DEFAULT),
+            plan::Options::default(),
+            sources,
+        );
         if self.findings.show_values {
             plan.objects.iter_mut().flat_map(|object| &mut object.fields).for_each(|field| field.masked = None);
         }

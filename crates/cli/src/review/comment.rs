@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use rqchart::plan::text;
-use rqchart_core::manual::MANUAL;
+use rqchart_core::internal::manual::MANUAL;
 
 use super::change::{Change, ChangeKind, ReviewVerdict};
 use super::inputs::Assumption;

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::quoted;
 
 use crate::failure::Failure;
 

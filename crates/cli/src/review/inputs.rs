@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use rqchart::values::set_file_paths;
+use rqchart::internal::values::set_file_paths;
 
 use super::commit::{Checkout, OldVersion};
 use super::old_charts::OldCharts;

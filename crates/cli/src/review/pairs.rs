@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use super::releases::Release;
+use super::releases::ReviewedRelease;
 
 /// A release before and after the change. At least one side has it.
 pub(crate) struct Pair {
-    pub(super) old: Option<Release>,
-    pub(super) new: Option<Release>,
+    pub(super) old: Option<ReviewedRelease>,
+    pub(super) new: Option<ReviewedRelease>,
 }
 
 impl Pair {
@@ -19,11 +19,12 @@ impl Pair {
 }
 
 /// Returns the pairs, ordered by path.
-pub(crate) fn pair(old: Vec<Release>, new: Vec<Release>) -> Vec<Pair> {
+pub(crate) fn pair(old: Vec<ReviewedRelease>, new: Vec<ReviewedRelease>) -> Vec<Pair> {
     let mut old: BTreeMap<_, _> = old.into_iter().map(|release| (release.path.clone(), release)).collect();
     let mut pairs: Vec<_> = new.into_iter().map(|new| Pair { old: old.remove(&new.path), new: Some(new) }).collect();
     let added: Vec<_> = (0..pairs.len()).filter(|&index| pairs[index].old.is_none()).collect();
-    let is_candidate = |old: &Release, pair: &Pair| pair.new.as_ref().is_some_and(|new| may_be_renamed(old, new));
+    let is_candidate =
+        |old: &ReviewedRelease, pair: &Pair| pair.new.as_ref().is_some_and(|new| may_be_renamed(old, new));
     let mut renames = Vec::new();
     for release in old.values() {
         // With a choice, a wrong guess would hide that a release is removed.
@@ -48,7 +49,7 @@ fn only<T>(mut items: impl Iterator<Item = T>) -> Option<T> {
 ///
 /// A fleet runs in one Kubernetes cluster, where name and namespace are unique. Other paths often name the Kubernetes cluster:
 /// `staging/shop.yaml` and `prod/shop.yaml` are two releases. So a rename may add or drop such words, but not replace them.
-fn may_be_renamed(old: &Release, new: &Release) -> bool {
+fn may_be_renamed(old: &ReviewedRelease, new: &ReviewedRelease) -> bool {
     if old.id.is_none() || old.id != new.id {
         return false;
     }
@@ -68,10 +69,10 @@ mod tests {
     use super::*;
     use crate::input::files::release_name;
 
-    fn releases(paths: &str) -> Vec<Release> {
+    fn releases(paths: &str) -> Vec<ReviewedRelease> {
         let release = |path: &str| {
             let id = release_name(path).map(|name| (name, "default".to_owned()));
-            Release { path: path.into(), id, ..Release::default() }
+            ReviewedRelease { path: path.into(), id, ..ReviewedRelease::default() }
         };
         paths.split_whitespace().map(release).collect()
     }
@@ -90,7 +91,9 @@ mod tests {
             ("a/x.yaml b/x.yaml", "x.yaml", "a/x.yaml> b/x.yaml> >x.yaml"),
             ("A.yaml", "B.yaml", "A.yaml> >B.yaml"),
         ] {
-            let path = |side: &Option<Release>| side.iter().map(|it| it.path.display().to_string()).collect::<String>();
+            let path = |side: &Option<ReviewedRelease>| {
+                side.iter().map(|it| it.path.display().to_string()).collect::<String>()
+            };
             let pairs = pair(releases(old), releases(new));
             let pairs: Vec<_> = pairs.iter().map(|pair| format!("{}>{}", path(&pair.old), path(&pair.new))).collect();
             assert_eq!(pairs.join(" "), expected);

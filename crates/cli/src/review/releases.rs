@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 use std::path::{Component, Path, PathBuf};
 
-use rqchart::{Target, objects};
+use rqchart::Target;
+use rqchart::internal::objects;
 use rqchart_core::diagnostic::Finding;
 
 use super::commit::Checkout;
@@ -19,7 +20,7 @@ use crate::release::charts::Charts;
 
 /// A values file, or finished manifests.
 #[derive(Default)]
-pub(crate) struct Release {
+pub(crate) struct ReviewedRelease {
     /// Its file or folder, relative to the current folder.
     pub(super) path: PathBuf,
     /// Its name and namespace. `None` for manifests without a cluster, and for a file that can't be read.
@@ -43,7 +44,7 @@ pub(crate) fn match_patterns(
     inputs: &Inputs,
     patterns: &[PathBuf],
     name: Option<&str>,
-) -> Result<Vec<Release>, Failure> {
+) -> Result<Vec<ReviewedRelease>, Failure> {
     let mut paths = BTreeSet::new();
     for pattern in patterns {
         checkout.write(pattern)?;
@@ -60,20 +61,20 @@ pub(crate) fn match_patterns(
             Ok(Side::Values(_) | Side::Chart(..)) => Some(id(name.as_deref(), inputs.place.namespace.as_deref())),
             side => side.ok().and_then(|side| side.release()),
         };
-        Release { path, id, name, fleet: None }
+        ReviewedRelease { path, id, name, fleet: None }
     };
     Ok(paths.into_iter().map(release).collect())
 }
 
 /// Lists the releases of a fleet. A side without the folder has none.
-pub(crate) fn read_fleet(checkout: &Checkout, inputs: &Inputs, folder: &Path) -> Result<Vec<Release>, Failure> {
+pub(crate) fn read_fleet(checkout: &Checkout, inputs: &Inputs, folder: &Path) -> Result<Vec<ReviewedRelease>, Failure> {
     checkout.write(folder)?;
     let folder = inputs.folder.join(relative(checkout, folder)?);
     if !folder.exists() {
         return Ok(Vec::new());
     }
     let members = Fleet::find(&folder)?.members(inputs.place.namespace.as_deref());
-    let releases = members.into_iter().map(|member| Release {
+    let releases = members.into_iter().map(|member| ReviewedRelease {
         path: inputs.relative_path(&member.file),
         id: Some(id(Some(&member.name), member.namespace.as_deref())),
         name: Some(member.name),
@@ -119,7 +120,7 @@ impl Inputs {
     }
 }
 
-impl Release {
+impl ReviewedRelease {
     pub(super) fn read(&self, inputs: &Inputs) -> Result<Side, Failure> {
         let name = inputs.full_name(&self.path);
         if self.fleet.is_none() {

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::{Code, Example, Input};
+use rqchart_core::internal::diagnostic::CodeExt as _;
+use rqchart_core::internal::diagnostic::{Code, Example, Input};
 use serde_json::Value;
 
 use crate::sample::sample;

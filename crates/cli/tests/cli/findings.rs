@@ -1,7 +1,7 @@
 //! Findings about settings: position, message and hint.
 
 use insta::assert_snapshot;
-use rqchart_core::schema::Reference;
+use rqchart_core::internal::schema::Reference;
 use serde_json::Value;
 
 use crate::workdir::Workdir;

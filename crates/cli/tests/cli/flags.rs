@@ -1,7 +1,7 @@
 //! `--set` and similar flags: their mistakes, and the values that they override.
 
 use insta::assert_snapshot;
-use rqchart::link::{Target, share};
+use rqchart::internal::link::{Target, share};
 use serde_json::json;
 
 use crate::workdir::Workdir;

@@ -91,7 +91,8 @@ fn mistakes_have_their_line_and_no_password() {
 
 #[test]
 fn a_link_neither_has_nor_takes_the_key() {
-    use rqchart::{Chart, Target, link};
+    use rqchart::internal::link;
+    use rqchart::{Chart, Target};
 
     let values = serde_json::json!({ "chart": "charts/shop", "replicas": 5 });
     assert!(link::share(&Target::default(), &values).is_err());

@@ -11,7 +11,7 @@
 use std::collections::BTreeSet;
 
 use rqchart::Chart;
-use rqchart_core::topology::checksum;
+use rqchart_core::internal::topology::checksum;
 use serde::Deserialize as _;
 use serde_json::Value;
 
@@ -149,7 +149,7 @@ fn the_edits_of_an_old_copy_are_listed_and_carried_over() {
     ] {
         assert!(text.contains(expected), "{expected}: {text}");
     }
-    let built_in = rqchart::chart::embedded_file("templates/statefulset.yaml.tera").unwrap();
+    let built_in = rqchart::internal::chart::embedded_file("templates/statefulset.yaml.tera").unwrap();
     assert_eq!(
         workdir.read("new/templates/statefulset.yaml.tera"),
         built_in.replace("\nkind: StatefulSet", "\nkind: StatefulSet # mine")
@@ -164,12 +164,12 @@ fn the_edits_of_an_old_copy_are_listed_and_carried_over() {
 
 #[test]
 fn a_converted_copy_has_the_same_values() {
-    for (name, text) in sample(rqchart::chart::examples()) {
+    for (name, text) in sample(rqchart::internal::chart::examples()) {
         let workdir = Workdir::new();
         workdir.run("rqchart create copy").success();
         let defaults = workdir.read("copy/values.yaml");
         let layers = [defaults.as_str(), text].map(|text| rqchart::values::Layer::File { name, text: text.as_bytes() });
-        workdir.write("copy/values.yaml", rqchart::yaml_document(rqchart::values::merge(&layers).values()));
+        workdir.write("copy/values.yaml", rqchart::internal::yaml_document(rqchart::values::merge(&layers).values()));
         workdir.run("rqchart create new --extend --from copy").success();
         let [old, new] = ["copy", "new"].map(|chart| workdir.run(&format!("rqchart template --chart {chart}")));
         assert!(old.code == 0 && old.stdout == new.stdout, "{name}: {new}");

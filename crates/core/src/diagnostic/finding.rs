@@ -222,46 +222,33 @@ impl Serialize for Rule {
     }
 }
 
-/// The methods of a finding for rqchart's own crates.
-pub trait FindingExt {
-    /// Returns its notes.
-    fn notes(&self) -> &Notes;
-
-    /// Returns its notes, to change them.
-    fn notes_mut(&mut self) -> &mut Notes;
-
-    /// Says that its message and its hint have only the words of rqchart and of the chart.
-    #[must_use]
-    fn without_values(self) -> Self;
-
-    /// Begins the message with the kind and the name of an object.
-    #[must_use]
-    fn about(self, kind: &str, name: &str) -> Self;
-
-    /// Hides texts in the message, the hint and the quoted lines.
-    fn hide(&mut self, texts: &[String]);
-}
-
-impl FindingExt for Finding {
+/// The methods of [`Finding`] for rqchart's own crates.
+#[easy_ext::ext(FindingExt)]
+pub impl Finding {
+    /// Returns the facts that no report shows.
     fn notes(&self) -> &Notes {
         &self.notes
     }
 
+    /// Returns these facts, to change them.
     fn notes_mut(&mut self) -> &mut Notes {
         &mut self.notes
     }
 
+    /// Says that its message and its hint have only the words of rqchart and of the chart.
     fn without_values(mut self) -> Self {
         self.notes.quotes_no_value = true;
         self
     }
 
+    /// Begins the message with the kind and the name of an object.
     fn about(mut self, kind: &str, name: &str) -> Self {
         self.message.insert_str(0, &format!("{kind} {name}: "));
         self.notes.subject = Some(name.to_owned());
         self
     }
 
+    /// Hides texts in the message, the hint and the quoted lines.
     fn hide(&mut self, texts: &[String]) {
         self.hide_in_lines(texts);
         self.hide_in_sentences(texts);

@@ -7,6 +7,9 @@ use serde::Serialize;
 
 use super::{Finding, printable};
 
+/// The most findings that are reported about invalid values. Explaining, locating and masking each takes time.
+pub const MAX_FINDINGS: usize = 1000;
+
 /// Everything that was found in some input. As an error, it contains at least one mistake, and can contain warnings.
 ///
 /// It is a list of [`Finding`]s. Printed, it has one line for each, with file, line, column and what to write instead. `{:?}`

@@ -1,18 +1,19 @@
 //! Adds the steps for the method that the rules require, and puts all steps in order.
 
-mod added_restarts;
+pub(crate) mod added_restarts;
 pub(crate) mod application;
 mod apply;
 mod backup;
-mod dropped_chart;
+pub(crate) mod dropped_chart;
 mod gitops;
 pub(crate) mod handover;
-mod late_deletions;
+pub(crate) mod late_deletions;
 mod preflight;
 
 use super::draft::Draft;
 use super::judge::stopped;
 use super::{Consequence, KubeContext, Step};
+use crate::plan::StepExt as _;
 
 pub(super) fn run(mut draft: Draft<'_>) -> (Vec<Consequence>, Vec<Step>) {
     // The rules have seen the release with its pods.

@@ -30,7 +30,6 @@ pub fn plain(plan: &Plan) -> String {
 }
 
 /// Returns the plan for somebody who lets `rqchart apply` run it. It has no commands, and no verdict: that is about `kubectl apply`.
-#[doc(hidden)] // for the CLI
 pub fn direct(plan: &Plan) -> String {
     let mut text = chart_line(plan);
     if plan.objects.is_empty() && plan.consequences.is_empty() && plan.steps.is_empty() {

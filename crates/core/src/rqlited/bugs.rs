@@ -41,7 +41,7 @@ impl Bug {
     /// Whether a version may have this bug.
     ///
     /// ```
-    /// # use rqchart_core::rqlited::{Bug, Version};
+    /// # use rqchart_core::internal::rqlited::{Bug, Version};
     /// let affects = |tag| Bug::find(2747).unwrap().affects(Version::from_tag(tag).unwrap());
     /// assert!(affects("10.2.7") && !affects("10.3.0") && !affects("9.1.0"));
     /// ```

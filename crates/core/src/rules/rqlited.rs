@@ -166,7 +166,6 @@ pub(super) fn repeated_flags(topology: &Topology, findings: &mut Vec<Finding>) {
 }
 
 /// Finds the arguments in a finished manifest with which rqlited doesn't start. The findings have no path.
-#[doc(hidden)] // for the checks of finished manifests
 pub fn check_command_line(words: &[&str], version: Option<Version>) -> Vec<Finding> {
     let (mut arguments, mut findings) = (Vec::new(), Vec::new());
     let mut words = words.iter();

@@ -5,6 +5,11 @@ use crate::topology::Topology;
 
 type Check = fn(&Topology, &mut Vec<Finding>);
 
+/// Returns all rules.
+pub fn all() -> impl Iterator<Item = &'static Rule> {
+    RULES.iter().map(|(rule, _)| rule).chain(elsewhere::ALL.iter().copied())
+}
+
 macro_rules! rules {
     ($($module:ident::$function:ident $id:literal [$($code:ident),+] $($advice:ident)? $summary:literal)*) => {
         /// The rules about values, in the order in which their findings are shown.

@@ -46,7 +46,7 @@ const POD_PARTS: &[(&str, &str)] = &[
 /// Warns about fields that Kubernetes would refuse, in containers, volumes, an affinity and similar settings.
 ///
 /// ```
-/// # use rqchart_core::schema;
+/// # use rqchart_core::internal::schema;
 /// let values = serde_json::json!({ "extraContainers": [{ "name": "proxy", "image": "envoy", "arg": [] }] });
 /// let findings = schema::check_parts(&values);
 /// assert_eq!(findings[0].path, "/extraContainers/0/arg");
@@ -59,7 +59,7 @@ pub fn check_parts(values: &Value) -> Vec<Finding> {
 /// Warns about the fields of a finished Kubernetes object that the API server would refuse. Paths lead to fields of the object.
 ///
 /// ```
-/// # use rqchart_core::schema;
+/// # use rqchart_core::internal::schema;
 /// let container = serde_json::json!({ "name": "proxy", "image": "envoy", "arg": [] });
 /// let deployment = serde_json::json!({ "spec": { "template": { "spec": { "containers": [container] } } } });
 /// let findings = schema::lint_object("Deployment", &deployment);
@@ -73,7 +73,6 @@ pub fn lint_object(kind: &str, object: &Value) -> Vec<Finding> {
 }
 
 /// Warns only about the parts that [`check_parts`] knows, such as containers.
-#[doc(hidden)] // for the renderer
 pub fn lint_parts_of(kind: &str, object: &Value) -> Vec<Finding> {
     let pod = kinds::find(kind).and_then(|kind| kind.pod_template);
     let pod_parts =

@@ -42,7 +42,6 @@ const FIELDS: &[(&str, u32, Option<u32>, &str)] = &[
 ];
 
 /// Warns about fields in containers, volumes and similar settings that this version of Kubernetes refuses or drops.
-#[doc(hidden)] // for the renderer
 pub fn lint_version(values: &Value, version: KubeVersion) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (path, _) in PARTS {

@@ -45,14 +45,14 @@ impl Reference {
     /// Adds the defaults of all missing settings to valid values.
     ///
     /// ```
-    /// # use rqchart_core::schema::Reference;
+    /// # use rqchart_core::internal::schema::Reference;
     /// # use serde_json::json;
     /// let filled = Reference::built_in().filled(&json!({ "storage": { "size": "20Gi" }, "livenessProbe": null }));
     /// assert_eq!((&filled["replicas"], &filled["storage"]["ephemeral"]), (&json!(3), &json!(false)));
     /// assert_eq!(filled["livenessProbe"], json!(null));
     /// ```
     pub fn filled(&self, values: &Value) -> Value {
-        self.root().filled(Some(&super::without_global(values))).unwrap_or_default()
+        self.root().filled(Some(&super::typed::without_global(values))).unwrap_or_default()
     }
 
     /// Finds a setting by its path, such as `storage.size`, `tolerations[0].key` or `labels["example.com/team"]`. The empty path
@@ -65,7 +65,7 @@ impl Reference {
     /// # Example
     ///
     /// ```
-    /// # use rqchart_core::schema::Reference;
+    /// # use rqchart_core::internal::schema::Reference;
     /// let reference = Reference::built_in();
     /// assert_eq!(reference.find("resources.requests.cpu").unwrap().default(), "100m");
     /// assert_eq!(reference.find(r#"labels["example.com/team"]"#).unwrap().kind(), "a label value");
@@ -89,7 +89,7 @@ impl Reference {
     /// abbreviation.
     ///
     /// ```
-    /// # use rqchart_core::schema::Reference;
+    /// # use rqchart_core::internal::schema::Reference;
     /// let reference = Reference::built_in();
     /// assert_eq!(reference.known_as("replicaCount"), ["replicas"]);
     /// assert_eq!(reference.known_as("hpa"), ["readers.autoscaling"]);
@@ -108,7 +108,7 @@ impl Reference {
     /// Returns the effect of changing the setting at a JSON pointer. Fields without an effect have that of their parent.
     ///
     /// ```
-    /// # use rqchart_core::schema::{Effect, Reference};
+    /// # use rqchart_core::internal::schema::{Effect, Reference};
     /// let reference = Reference::built_in();
     /// assert_eq!(reference.effect("/replicas"), Effect::None);
     /// assert_eq!(reference.effect("/storage/size"), Effect::Immutable);

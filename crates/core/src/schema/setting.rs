@@ -82,7 +82,6 @@ impl<'a> Setting<'a> {
     }
 
     /// Returns whether this mapping must have a key.
-    #[doc(hidden)] // for the generated table of settings
     pub fn requires(&self, key: &str) -> bool {
         self.target["required"].as_array().is_some_and(|keys| keys.iter().any(|known| known == key))
     }
@@ -177,7 +176,7 @@ impl<'a> Setting<'a> {
     /// Returns values to try, of every type that the setting accepts. Some may be invalid, and one may be the default.
     ///
     /// ```
-    /// # use rqchart_core::schema::Reference;
+    /// # use rqchart_core::internal::schema::Reference;
     /// # use serde_json::json;
     /// let reference = Reference::built_in();
     /// assert_eq!(reference.find("storage.ephemeral").unwrap().alternatives(), [json!(true), json!(false)]);
@@ -232,7 +231,7 @@ impl<'a> Setting<'a> {
     /// Whether the setting accepts values of a JSON type, such as `integer`.
     ///
     /// ```
-    /// # use rqchart_core::schema::Reference;
+    /// # use rqchart_core::internal::schema::Reference;
     /// let size = Reference::built_in().find("storage.size").unwrap();
     /// assert!(size.accepts("string") && size.accepts("number") && !size.accepts("array"));
     /// ```

@@ -8,6 +8,7 @@ use super::{CommonName, DnsName, Duration, HostPattern, Ip, Kind, Password, User
 /// Users of the HTTP API.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Auth {
     /// A Secret with all credentials, which `rqchart users` can make: `users.json` (rqlited's user file), `probe-password` and `member-password` (without colons). The file needs the users `rqchart-probe` (permissions ready, status) and `rqchart-member` (join, join-read-only, remove, cdc-hwm-update); with backup.scheduled also `rqchart-backup` (backup) and the key `backup-password`. rqlited reads the Secret only at start. After a change, `rqchart apply` restarts the pods; with other tools, change `revision`.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "flag": "-auth", "docs": "https://rqlite.io/docs/guides/security/" }))]
@@ -32,6 +33,7 @@ pub struct Auth {
 /// A user of the HTTP API.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct User {
     /// The name.
     pub username: Username,
@@ -41,9 +43,17 @@ pub struct User {
     pub permissions: Vec<Permission>,
 }
 
+impl User {
+    /// Creates a user.
+    pub fn new(username: Username, password: Password, permissions: Vec<Permission>) -> Self {
+        Self { username, password, permissions }
+    }
+}
+
 /// What a user may do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
 pub enum Permission {
     /// Full access.
     All,

@@ -27,6 +27,7 @@ pub struct Backup {
 /// Uploads by rqlited itself.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct AutomaticBackup {
     /// Uploads to a bucket of Amazon S3 or a compatible store.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "roll", "flag": "-auto-backup", "docs": "https://rqlite.io/docs/guides/backup/#amazon-s3" }))]
@@ -68,6 +69,7 @@ impl Default for AutomaticBackup {
 /// An object in a bucket of Amazon S3 or a compatible store.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct S3 {
     /// The bucket. It must exist.
     pub bucket: Bucket,
@@ -110,6 +112,7 @@ fn default_region() -> Region {
 /// A Secret with access keys for S3.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct S3Credentials {
     /// Its name.
     pub name: DnsName,
@@ -132,6 +135,7 @@ fn default_secret_access_key_key() -> SecretKey {
 /// An object in a bucket of Google Cloud Storage.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Gcs {
     /// The bucket. It must exist.
     pub bucket: Bucket,
@@ -150,6 +154,7 @@ pub struct Gcs {
 /// A Secret with the key file of a service account.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct GcsCredentials {
     /// Its name.
     pub name: DnsName,
@@ -165,6 +170,7 @@ fn default_key_file_key() -> SecretKey {
 /// A file in the pods.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct FileStore {
     /// The folder: one of extraVolumeMounts, or `/rqlite/file/backups` on the database's own volume, which then needs room for it.
     pub dir: AbsolutePath,
@@ -249,6 +255,7 @@ impl ScheduledBackup {
 /// A folder in a bucket of Amazon S3 or a compatible store.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct S3Folder {
     /// The bucket. It must exist.
     pub bucket: Bucket,
@@ -275,6 +282,7 @@ pub struct S3Folder {
 /// The volume for scheduled backups.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct BackupVolume {
     /// Size of the volume. Allow for `keep` + 2 backups of the database.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "none", "unit": "bytes" }))]
@@ -306,6 +314,7 @@ impl Default for BackupVolume {
 /// A backup to load into a new cluster.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Restore {
     /// Loads a backup from a bucket of Amazon S3 or a compatible store.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "roll", "flag": "-auto-restore", "docs": "https://rqlite.io/docs/guides/backup/#automatically-restoring" }))]

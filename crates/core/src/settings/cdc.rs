@@ -8,6 +8,7 @@ use super::{ConfigKey, DnsName, Duration, HostPattern, Int, Url};
 /// Change data capture.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Cdc {
     /// The URL that changes are sent to. null sends none, unless endpointSecret is set. Don't put credentials into it: it is rendered into a ConfigMap.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "cdc", "effect": "roll", "flag": "-cdc-config", "since": "8.43.4", "docs": "https://rqlite.io/docs/guides/cdc/" }))]
@@ -63,6 +64,7 @@ impl Cdc {
 /// A Secret with an endpoint's URL.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct EndpointSecret {
     /// Its name.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "cdc", "effect": "roll" }))]
@@ -80,6 +82,7 @@ fn default_endpoint_key() -> ConfigKey {
 /// TLS settings for an HTTPS endpoint.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct CdcTls {
     /// A Secret with the CA certificate for the endpoint as `ca.crt`. null means the CAs in the image.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "cdc", "effect": "roll" }))]
@@ -98,6 +101,7 @@ pub struct CdcTls {
 /// How the pauses between retries grow.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[non_exhaustive]
 pub enum RetryPolicy {
     /// All pauses are equally long.
     #[default]

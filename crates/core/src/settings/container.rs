@@ -8,6 +8,7 @@ use super::{DnsLabel, DnsName, EnvName, MountPath, Object};
 /// An environment variable.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct EnvVar {
     /// Its name.
     pub name: EnvName,
@@ -22,6 +23,7 @@ pub struct EnvVar {
 /// Environment variables from all keys of a ConfigMap or a Secret.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct EnvFrom {
     /// A prefix for the names of the variables.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -37,6 +39,7 @@ pub struct EnvFrom {
 /// A ConfigMap or a Secret.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct EnvSource {
     /// Its name.
     pub name: DnsName,
@@ -48,6 +51,7 @@ pub struct EnvSource {
 /// Hooks that Kubernetes runs in the rqlite container: Kubernetes handlers (`exec`, `httpGet`, `sleep`, `tcpSocket`).
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Lifecycle {
     /// Runs when the container starts, possibly before rqlited. If it fails, the container restarts. The pod isn't Ready until it ends.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "pods", "effect": "roll" }))]
@@ -68,6 +72,7 @@ impl Lifecycle {
 
 /// What `kubectl describe` shows about a container that has exited.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum TerminationMessagePolicy {
     /// The content of /dev/termination-log. rqlited writes nothing there.
     #[default]
@@ -78,6 +83,7 @@ pub enum TerminationMessagePolicy {
 
 /// An object with a name, such as a volume. Kubernetes checks its other fields.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub struct NamedObject {
     /// Its name within the pod.
     pub name: DnsLabel,
@@ -92,6 +98,7 @@ pub type Container = NamedObject;
 /// Where the rqlite container mounts a volume.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct VolumeMount {
     /// The volume's name.
     pub name: DnsLabel,
@@ -113,6 +120,7 @@ pub struct VolumeMount {
 
 /// Whether the container sees later mounts. `Bidirectional` isn't offered, because it needs a privileged container.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum MountPropagation {
     /// It doesn't.
     #[default]

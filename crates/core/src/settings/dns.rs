@@ -8,6 +8,7 @@ use super::{DnsName, Ip, ResolverOption, ResolverValue, SearchDomain};
 /// Host names for an IP address, as in /etc/hosts.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct HostAlias {
     /// The IP address.
     pub ip: Ip,
@@ -17,6 +18,7 @@ pub struct HostAlias {
 
 /// How pods resolve DNS names. Kubernetes' `Default` isn't offered, because the cluster's members couldn't find each other.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum DnsPolicy {
     /// Through the cluster's DNS.
     #[default]
@@ -28,6 +30,7 @@ pub enum DnsPolicy {
 /// Extra settings for the pods' DNS resolver, or all of them with `dnsPolicy: None`.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct DnsConfig {
     /// IP addresses of DNS servers, at most three.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "network", "effect": "roll" }))]
@@ -53,6 +56,7 @@ impl DnsConfig {
 /// A resolver option.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct DnsOption {
     /// Its name.
     pub name: ResolverOption,

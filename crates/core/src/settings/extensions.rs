@@ -8,6 +8,7 @@ use super::{AbsolutePath, ConfigKey, DnsName, ImageReference, PullPolicy};
 /// A SQLite extension, or an archive or folder of several. Set one of builtin, path, configMap and image. Archives are zip or tar.gz files without folders.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Extension {
     /// An extension that the rqlite image contains.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -26,6 +27,7 @@ pub struct Extension {
 /// An extension that the rqlite image contains.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
 pub enum BuiltinExtension {
     /// Functions for text, dates, statistics, hashes and more (sqlean).
     Sqlean,
@@ -55,6 +57,7 @@ impl BuiltinExtension {
 /// A file in a ConfigMap.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ConfigMapFile {
     /// The ConfigMap.
     pub name: DnsName,
@@ -65,6 +68,7 @@ pub struct ConfigMapFile {
 /// A file of an image.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ImageFile {
     /// The image. Pin its digest, because the database depends on the extension.
     pub reference: ImageReference,

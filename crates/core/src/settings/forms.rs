@@ -92,7 +92,8 @@ macro_rules! forms {
         )*
 
         /// The name, pattern and example of every form.
-        pub const FORMS: &[(&str, &str, &str)] = &[$(($what, $pattern, $example)),*];
+        #[cfg(test)]
+        const FORMS: &[(&str, &str, &str)] = &[$(($what, $pattern, $example)),*];
     };
 }
 

@@ -9,6 +9,7 @@ use crate::rqlited::Version;
 /// An image reference in parts, so that you can use a mirror by changing only the registry.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Image {
     /// The registry, or a mirror of it.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "image", "effect": "roll" }))]
@@ -104,6 +105,7 @@ helper_image! {
 
 /// When a node pulls an image.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum PullPolicy {
     /// At every start of a container, which fails without the registry.
     Always,

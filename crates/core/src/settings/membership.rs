@@ -19,6 +19,7 @@ pub enum Formation {
 /// How members whose pods are gone leave the cluster.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Membership {
     /// How long a member may be away before the leader removes it. It joins again by itself when it returns. The time must be longer than the restart of a node: without its members, a small cluster can't lose another one. null keeps members forever.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "cluster", "effect": "roll", "unit": "duration", "flag": "-raft-reap-node-timeout", "docs": "https://rqlite.io/docs/clustering/general-guidelines/" }))]
@@ -37,6 +38,7 @@ pub struct Membership {
 /// A recovery after the loss of a majority of the disks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Recovery {
     /// The number of the pod whose data is kept. It refuses the recovery while another pod knows a leader.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "cluster", "effect": "none" }))]

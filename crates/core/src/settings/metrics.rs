@@ -14,6 +14,7 @@ use super::{
 /// Metrics, alerts and a dashboard.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Metrics {
     /// A container in each pod that converts rqlited's JSON metrics (`/status`, `/debug/vars`) for Prometheus.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "monitoring", "effect": "roll" }))]
@@ -35,6 +36,7 @@ pub struct Metrics {
 /// A container in each pod that converts rqlited's metrics for Prometheus.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Exporter {
     /// Adds the exporter to the pods.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "monitoring", "effect": "roll" }))]
@@ -72,6 +74,7 @@ impl Default for Exporter {
 /// A PodMonitor for the Prometheus operator.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct PodMonitor {
     /// Renders the PodMonitor. The cluster needs the operator's CRDs.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "monitoring", "effect": "none" }))]
@@ -115,6 +118,7 @@ impl Default for PodMonitor {
 /// Metrics for an OpenTelemetry collector.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Otlp {
     /// The collector's host and port for gRPC. null sends nothing.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "monitoring", "effect": "roll", "flag": "-otlp-endpoint", "since": "10.3.0" }))]
@@ -136,6 +140,7 @@ pub struct Otlp {
 /// A PrometheusRule with alerts.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Alerts {
     /// Renders the PrometheusRule. It needs the operator's CRDs in the cluster, and the exporter's metrics with the labels `namespace` and `pod`.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "monitoring", "effect": "none" }))]
@@ -182,6 +187,7 @@ impl Default for Alerts {
 /// Limits at which alerts fire.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Thresholds {
     /// `RqliteDiskFilling`: how full a volume may be.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "monitoring", "effect": "none", "unit": "percent" }))]
@@ -254,6 +260,7 @@ pub enum AlertName {
 /// A Grafana dashboard.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Dashboard {
     /// Renders the dashboard.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "monitoring", "effect": "none" }))]

@@ -9,6 +9,7 @@ use super::{Annotations, DnsLabel, GroupVersion, JsonPointer, Kind, Labels, Obje
 /// A change to rendered objects. Set either `merge` or `json`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Patch {
     /// The kind of the objects, such as `StatefulSet`.
     pub kind: Kind,
@@ -26,6 +27,7 @@ pub struct Patch {
 /// One operation of a JSON patch.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct JsonOperation {
     /// The operation.
     pub op: JsonOp,
@@ -60,6 +62,7 @@ pub enum JsonOp {
 /// An extra Kubernetes object. Kubernetes checks its fields.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ExtraObject {
     /// Its API group and version, such as `networking.k8s.io/v1`.
     pub api_version: GroupVersion,
@@ -75,6 +78,7 @@ pub struct ExtraObject {
 /// The metadata of an extra Kubernetes object.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ExtraMetadata {
     /// Its name.
     pub name: ObjectName,

@@ -27,6 +27,7 @@ pub(super) fn objects<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<
 /// When a probe runs and what it does.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Probe {
     /// Seconds before the first check. null means the chart's default.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "probes", "effect": "roll", "unit": "s" }))]
@@ -48,6 +49,7 @@ pub struct Probe {
 /// How pods are replaced.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct UpdateStrategy {
     /// Who replaces the pods.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "pods", "effect": "none" }))]
@@ -60,6 +62,7 @@ pub struct UpdateStrategy {
 
 /// Who replaces pods.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum Strategy {
     /// Kubernetes, one pod at a time, starting with the highest number.
     #[default]
@@ -71,6 +74,7 @@ pub enum Strategy {
 /// An extra condition for a pod to be Ready.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ReadinessGate {
     /// The type of the condition that must be true.
     pub condition_type: QualifiedName,

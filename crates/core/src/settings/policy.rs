@@ -8,6 +8,7 @@ use super::{Cidr, LabelSelector, Labels, Port};
 /// Which network traffic to and from the pods is allowed.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct NetworkPolicy {
     /// Renders the NetworkPolicy. Without it, everyone who can reach a pod's Raft port can join the cluster.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "network", "effect": "none" }))]
@@ -41,6 +42,7 @@ impl Default for NetworkPolicy {
 /// Rules for outgoing traffic.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Egress {
     /// Allows all outgoing traffic. With false, the pods reach only each other, DNS and what `rules` allows: add the store for backups and whatever else rqlite or its sidecars call.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "network", "effect": "none" }))]
@@ -62,6 +64,7 @@ impl Default for Egress {
 /// A rule for incoming traffic.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct IngressRule {
     /// Allowed sources. Empty means all.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -74,6 +77,7 @@ pub struct IngressRule {
 /// A rule for outgoing traffic.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct EgressRule {
     /// Allowed destinations. Empty means all.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -86,6 +90,7 @@ pub struct EgressRule {
 /// The other side of a connection: pods, or a range of addresses.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct NetworkPeer {
     /// Pods with these labels, in the release's namespace or in those that namespaceSelector selects.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -101,6 +106,7 @@ pub struct NetworkPeer {
 /// A range of IP addresses.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct IpBlock {
     /// The range.
     pub cidr: Cidr,
@@ -112,6 +118,7 @@ pub struct IpBlock {
 /// Ports of one protocol.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct NetworkPort {
     /// The protocol.
     pub protocol: Protocol,
@@ -125,6 +132,7 @@ pub struct NetworkPort {
 
 /// A network protocol.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum Protocol {
     /// Used by rqlite.
     #[default]

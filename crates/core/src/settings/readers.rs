@@ -11,6 +11,7 @@ use super::{
 /// A second StatefulSet, whose pods hold all data and serve reads, but never vote.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Readers {
     /// Number of readers. 0 renders none, unless autoscaling is set. More readers don't slow down writes, but the leader sends every row to each of them.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "readers", "effect": "none", "unit": "pods", "docs": "https://rqlite.io/docs/clustering/read-only-nodes/" }))]
@@ -91,6 +92,7 @@ impl Readers {
 /// The volumes of the readers.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ReaderStorage {
     /// Size of each volume. null means the same as in `storage`.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "readers", "effect": "immutable", "unit": "bytes" }))]
@@ -112,6 +114,7 @@ pub struct ReaderStorage {
 /// A HorizontalPodAutoscaler for the readers.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Autoscaling {
     /// Minimum number of readers.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "readers", "effect": "none", "unit": "pods" }))]
@@ -150,6 +153,7 @@ impl Default for Autoscaling {
 
 /// A metric of Kubernetes' HorizontalPodAutoscaler.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub struct Metric {
     /// The type of the metric.
     #[serde(rename = "type")]
@@ -161,6 +165,7 @@ pub struct Metric {
 
 /// The type of a metric.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum MetricType {
     /// A resource of one container in each reader.
     ContainerResource,
@@ -178,6 +183,7 @@ pub enum MetricType {
 /// How many readers can be evicted at once, for example by a node drain.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ReaderBudget {
     /// How many readers may be unavailable, as a number or percentage. null, with minAvailable null too, means one.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "readers", "effect": "none" }))]

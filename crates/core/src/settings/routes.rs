@@ -8,6 +8,7 @@ use super::{AbsolutePath, Annotations, DnsLabel, DnsName, HostPattern, Labels, P
 /// An Ingress to the client Service.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Ingress {
     /// The IngressClass, which selects the ingress controller. null means the cluster's default.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "network", "effect": "none", "also": ["ingress.ingressClassName"] }))]
@@ -29,6 +30,7 @@ pub struct Ingress {
 /// A host of an Ingress.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct IngressHost {
     /// The host name.
     pub host: HostPattern,
@@ -40,6 +42,7 @@ pub struct IngressHost {
 /// A path of an Ingress.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct IngressPath {
     /// The path. rqlite gets it unchanged, unless the controller rewrites it.
     pub path: UrlPath,
@@ -50,6 +53,7 @@ pub struct IngressPath {
 
 /// How a path of an Ingress is compared.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum PathType {
     /// The path and everything below it.
     #[default]
@@ -63,6 +67,7 @@ pub enum PathType {
 /// A certificate of an Ingress.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct IngressTls {
     /// The Secret with the certificate and its key. Without it, the controller uses its own certificate.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -75,6 +80,7 @@ pub struct IngressTls {
 /// Gateway API routes to the client Service.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Gateway {
     /// A route for Gateways that speak HTTP, with or without TLS. It is rendered if it has parentRefs. With `tls.client`, the Gateway reaches rqlite only with a BackendTLSPolicy, which you can add to extraObjects.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "network", "effect": "none" }))]
@@ -87,6 +93,7 @@ pub struct Gateway {
 /// An HTTPRoute.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct HttpRoute {
     /// The Gateways that use the route. Empty renders no HTTPRoute. Without `auth`, everyone who can reach one can read and write everything.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "network", "effect": "none" }))]
@@ -108,6 +115,7 @@ pub struct HttpRoute {
 /// A TLSRoute. The Gateway API has it as v1 since 1.5.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct TlsRoute {
     /// The Gateways that use the route. Empty renders no TLSRoute. Without `auth`, everyone who can reach one can read and write everything.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "network", "effect": "none" }))]
@@ -126,6 +134,7 @@ pub struct TlsRoute {
 /// A Gateway or ListenerSet that uses a route.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ParentRef {
     /// The kind. Without it, Gateway.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -145,6 +154,7 @@ pub struct ParentRef {
 
 /// The kind of object that uses a route.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum ParentKind {
     /// A Gateway, which has an address.
     #[default]
@@ -156,6 +166,7 @@ pub enum ParentKind {
 /// A path of an HTTPRoute.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct RoutePath {
     /// The path. rqlite gets it unchanged.
     pub path: AbsolutePath,
@@ -173,6 +184,7 @@ impl RoutePath {
 
 /// How a path of an HTTPRoute is compared.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum RoutePathType {
     /// The path and everything below it.
     #[default]

@@ -12,6 +12,7 @@ use super::{AbsolutePath, Duration, Extension, HeaderValue, Int, Quantity};
 /// Settings of rqlited.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Rqlite {
     /// Makes SQLite enforce foreign keys. Existing rows aren't checked.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "rqlite", "effect": "data", "flag": "-fk", "docs": "https://rqlite.io/docs/guides/config/" }))]
@@ -42,6 +43,7 @@ pub struct Rqlite {
 /// Settings of SQLite.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Database {
     /// How many reads a node serves at once. 0 means no limit, null means 256.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "roll", "flag": "-db-max-ro-conns", "unit": "connections", "since": "10.0.3" }))]
@@ -57,6 +59,7 @@ pub struct Database {
 /// Timeouts and snapshots of Raft.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Raft {
     /// Which messages of Raft are logged. null means WARN.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "roll", "flag": "-raft-log-level" }))]
@@ -93,6 +96,7 @@ pub struct Raft {
 /// Which messages of Raft are logged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "UPPERCASE")]
+#[non_exhaustive]
 pub enum RaftLogLevel {
     /// Errors.
     Error,
@@ -118,6 +122,7 @@ impl fmt::Display for RaftLogLevel {
 /// Writes that clients don't wait for.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct WriteQueue {
     /// How many statements can wait. If the queue is full, clients wait. null means 1024.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "roll", "flag": "-write-queue-capacity", "unit": "statements", "docs": "https://rqlite.io/docs/api/queued-writes/" }))]
@@ -136,6 +141,7 @@ pub struct WriteQueue {
 /// The HTTP API.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Http {
     /// The origin whose web pages may call the API (Access-Control-Allow-Origin). null means none.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "roll", "flag": "-http-allow-origin" }))]
@@ -145,6 +151,7 @@ pub struct Http {
 /// Traffic between nodes.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ClusterTraffic {
     /// How long a node tries to connect to another one. null means 30s.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "rqlite", "effect": "roll", "flag": "-cluster-connect-timeout", "unit": "duration" }))]
@@ -157,6 +164,7 @@ pub struct ClusterTraffic {
 /// Profiles of the running process.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Profiles {
     /// A file for a CPU profile, written when rqlited stops. The container must be able to write to its folder, such as /tmp.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "rqlite", "effect": "roll", "flag": "-cpu-profile" }))]

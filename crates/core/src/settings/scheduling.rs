@@ -8,6 +8,7 @@ use super::{Int, LabelValue, QualifiedName, TaintKey};
 /// Whether pods run on separate nodes and in separate zones.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct AntiAffinity {
     /// Whether to run pods on separate nodes.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "scheduling", "effect": "roll" }))]
@@ -26,6 +27,7 @@ impl Default for AntiAffinity {
 /// How strictly pods are kept apart.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[non_exhaustive]
 pub enum Spread {
     /// They aren't.
     None,
@@ -39,6 +41,7 @@ pub enum Spread {
 /// Spreads the pods evenly over zones, nodes or another group of nodes.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct TopologySpread {
     /// The node label that defines the groups, such as `topology.kubernetes.io/zone`.
     pub topology_key: QualifiedName,
@@ -79,6 +82,7 @@ impl TopologySpread {
 
 /// Whether to count only nodes on which the pods can run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum NodePolicy {
     /// Only these.
     Honor,
@@ -92,6 +96,7 @@ fn default_max_skew() -> Int<1, 999> {
 
 /// What happens to a pod that would break the rule.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum WhenUnsatisfiable {
     /// It stays Pending.
     DoNotSchedule,
@@ -103,6 +108,7 @@ pub enum WhenUnsatisfiable {
 /// A taint that the pods tolerate.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Toleration {
     /// The taint's key. Without it and with operator Exists, all taints match.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -123,6 +129,7 @@ pub struct Toleration {
 
 /// How the taint's value is compared.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum TolerationOperator {
     /// Any value matches.
     Exists,
@@ -133,6 +140,7 @@ pub enum TolerationOperator {
 
 /// The effect of a taint.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum TaintEffect {
     /// No new pods run on the node.
     #[default]
@@ -146,6 +154,7 @@ pub enum TaintEffect {
 /// How many pods can be evicted at once, for example by a node drain.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct DisruptionBudget {
     /// How many pods may be unavailable. null, with minAvailable null too, means one if enough voters remain, otherwise none.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "scheduling", "effect": "none", "unit": "pods" }))]
@@ -160,6 +169,7 @@ pub struct DisruptionBudget {
 
 /// When pods that aren't Ready can be evicted.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum EvictionPolicy {
     /// Only while enough others are Ready: a voter that is catching up still counts for the quorum.
     #[default]

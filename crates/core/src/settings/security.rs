@@ -8,6 +8,7 @@ use super::{Annotations, DnsName, Id, SeLinuxPart, SysctlName};
 /// Security settings of the pods.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct PodSecurity {
     /// Refuses to run as root.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "security", "effect": "roll" }))]
@@ -74,6 +75,7 @@ impl Default for PodSecurity {
 
 /// When Kubernetes gives a volume's files to the pod's group.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum ChangePolicy {
     /// At every start, which takes long for a large volume.
     Always,
@@ -85,6 +87,7 @@ pub enum ChangePolicy {
 /// Which system calls are allowed (seccomp).
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct SeccompProfile {
     /// Which profile applies.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "security", "effect": "roll" }))]
@@ -98,6 +101,7 @@ pub struct SeccompProfile {
 
 /// A seccomp profile.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum SeccompType {
     /// The default of the container runtime.
     #[default]
@@ -111,6 +115,7 @@ pub enum SeccompType {
 /// Which files and capabilities AppArmor allows.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct AppArmorProfile {
     /// Which profile applies.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "security", "effect": "roll" }))]
@@ -124,6 +129,7 @@ pub struct AppArmorProfile {
 
 /// An AppArmor profile.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum AppArmorType {
     /// The default of the container runtime.
     #[default]
@@ -137,6 +143,7 @@ pub enum AppArmorType {
 /// An SELinux context. The node's default applies to missing parts.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct SeLinuxOptions {
     /// The user.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "security", "effect": "roll" }))]
@@ -158,6 +165,7 @@ pub struct SeLinuxOptions {
 
 /// Which extra groups a process is in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum GroupsPolicy {
     /// Those of the image and of the pod.
     Merge,
@@ -168,6 +176,7 @@ pub enum GroupsPolicy {
 /// A kernel parameter.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Sysctl {
     /// Its name.
     pub name: SysctlName,
@@ -178,6 +187,7 @@ pub struct Sysctl {
 /// Security settings of the rqlite container.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ContainerSecurity {
     /// Whether a process can get more privileges than its parent.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "security", "effect": "roll" }))]
@@ -233,6 +243,7 @@ impl Default for ContainerSecurity {
 /// Linux capabilities.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Capabilities {
     /// Capabilities to add.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "security", "effect": "roll" }))]
@@ -253,6 +264,7 @@ impl Default for Capabilities {
 /// The ServiceAccount of the pods.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ServiceAccount {
     /// Renders the ServiceAccount. Otherwise it must exist.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "security", "effect": "roll" }))]

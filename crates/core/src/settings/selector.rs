@@ -8,6 +8,7 @@ use super::{LabelValue, Labels, QualifiedName};
 /// Selects objects by their labels. `{}` selects all.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct LabelSelector {
     /// Labels that must have these values.
     #[serde(skip_serializing_if = "Labels::is_empty")]
@@ -20,6 +21,7 @@ pub struct LabelSelector {
 /// A condition for a label.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct LabelCondition {
     /// The label's key.
     pub key: QualifiedName,
@@ -33,6 +35,7 @@ pub struct LabelCondition {
 
 /// How a label's value is compared.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum LabelOperator {
     /// One of the values.
     #[default]

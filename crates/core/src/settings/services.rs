@@ -8,6 +8,7 @@ use super::{AddressTemplate, Annotations, Cidr, Int, Ip, Labels, Port, Qualified
 /// The Kubernetes Services of the pods.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Services {
     /// The Service for clients. It reaches the pods that are Ready, and each of them takes reads and writes. Writes stop during a failover, so clients should retry. Make writes idempotent, because one can be applied twice.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "network", "effect": "none", "also": ["service"] }))]
@@ -23,6 +24,7 @@ pub struct Services {
 /// A Service for clients, of all pods or of the readers.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ClientService {
     /// Renders the Service.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "network", "effect": "none" }))]
@@ -123,6 +125,7 @@ impl Default for ClientService {
 /// The headless Service.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct HeadlessService {
     /// Its name, which is part of every node's address. null means the fullname with `-headless`.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "network", "effect": "immutable" }))]
@@ -144,6 +147,7 @@ pub struct HeadlessService {
 /// One Service for each pod.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct PerPodServices {
     /// Renders the Services.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "network", "effect": "none" }))]
@@ -217,6 +221,7 @@ impl Default for PerPodServices {
 
 /// From where a Service can be reached.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum ServiceType {
     /// From inside the cluster.
     #[default]
@@ -229,6 +234,7 @@ pub enum ServiceType {
 
 /// Whether traffic can go to pods on other nodes.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum TrafficPolicy {
     /// To any pod, but the client's IP address is lost.
     #[default]
@@ -239,6 +245,7 @@ pub enum TrafficPolicy {
 
 /// Which pods Kubernetes prefers.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum TrafficDistribution {
     /// Those in the client's zone. This is the older name of `PreferSameZone`.
     #[default]
@@ -251,6 +258,7 @@ pub enum TrafficDistribution {
 
 /// Whether all connections of a client go to the same pod.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum SessionAffinity {
     /// Each connection can go to any pod.
     #[default]
@@ -261,6 +269,7 @@ pub enum SessionAffinity {
 
 /// An IP family.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum IpFamily {
     /// Addresses such as `192.0.2.10`.
     #[default]
@@ -271,6 +280,7 @@ pub enum IpFamily {
 
 /// Whether a Service has IPv4 and IPv6, or only one of them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum IpFamilyPolicy {
     /// One of them.
     #[default]

@@ -9,6 +9,7 @@ use super::{AbsolutePath, Annotations, ClassName, DnsLabel, DnsName, Kind, Label
 /// The volumes of the database, one for each pod.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Storage {
     /// Size of each volume. Use eight times the size of the database, for its snapshots, the Raft log and repairs. To resize the volumes of a running cluster, use `rqchart apply`.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "storage", "effect": "immutable", "unit": "bytes" }))]
@@ -72,6 +73,7 @@ pub(super) fn non_empty<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Re
 
 /// How nodes may mount a volume.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum AccessMode {
     /// One node at a time.
     #[default]
@@ -85,6 +87,7 @@ pub enum AccessMode {
 /// What happens to the volumes of deleted pods.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Retention {
     /// When the StatefulSet is deleted.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "storage", "effect": "data" }))]
@@ -96,6 +99,7 @@ pub struct Retention {
 
 /// What happens to a volume.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum RetentionPolicy {
     /// It is kept, and a new pod with the same number uses it again.
     #[default]
@@ -107,6 +111,7 @@ pub enum RetentionPolicy {
 /// PersistentVolumes on the node's own disk (hostPath): for minikube and the like, not for production.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct LocalVolumes {
     /// The start of the volumes' names. A number from 0 follows.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "storage", "effect": "none" }))]
@@ -125,6 +130,7 @@ impl Default for LocalVolumes {
 /// An object in the same namespace that a new volume is filled from.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct DataSource {
     /// Its API group, such as `snapshot.storage.k8s.io`. None for a PersistentVolumeClaim.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -139,6 +145,7 @@ pub struct DataSource {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 #[doc(alias = "PVC")]
+#[non_exhaustive]
 pub struct ClaimTemplate {
     /// The volume's name within the pod, and the start of the names of its PersistentVolumeClaims (PVCs).
     pub name: DnsLabel,

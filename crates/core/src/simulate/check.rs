@@ -26,7 +26,8 @@ const STEP_KEYS: [&str; 5] = ["at", "what", "which", "for", "replicas"];
 ///
 /// ```
 /// # use rqchart_core::release::{ChartInfo, KubeVersion, Release};
-/// # use rqchart_core::{simulate::{self, Simulator}, topology::Topology, settings::Values};
+/// # use rqchart_core::{topology::Topology, settings::Values};
+/// # use rqchart_core::internal::simulate::{self, Simulator};
 /// # use serde_json::json;
 /// # let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
 /// # let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
@@ -102,7 +103,7 @@ impl Reader {
     fn step(&mut self, json: &Value, path: &str) -> Option<ScenarioStep> {
         let object = self.object(json, path, &STEP_KEYS)?;
         let at = |key: &str| format!("{path}/{key}");
-        let names = Action::ALL.map(Action::name);
+        let names: Vec<_> = Action::ALL.iter().map(|action| action.name()).collect();
         let (time, action) = (object.get("at"), object.get("what"));
         if time.is_none() {
             let hint = "set `at` to the time since the beginning, such as 90s";

@@ -138,7 +138,7 @@ impl World<'_> {
 
     /// Ends every fault of these pods.
     fn restore(&mut self, pods: Pods) {
-        for action in Action::ALL.into_iter().filter(|action| action.lasts() && *action != Action::Quiet) {
+        for action in Action::ALL.iter().copied().filter(|action| action.lasts() && *action != Action::Quiet) {
             self.end_fault_of(action, pods);
             self.undo(action, pods);
         }

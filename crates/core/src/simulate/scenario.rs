@@ -8,6 +8,7 @@ use crate::settings::Duration;
 /// What happens to a cluster, and what is expected of it.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Scenario {
     /// The scenario's name.
     pub name: String,
@@ -33,6 +34,7 @@ pub struct Scenario {
 /// One thing that happens in a scenario.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ScenarioStep {
     /// The time since the scenario began.
     pub at: Duration,
@@ -53,6 +55,7 @@ pub struct ScenarioStep {
 /// What can happen in a scenario.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[non_exhaustive]
 pub enum Action {
     /// A pod is deleted without a grace period.
     Kill,
@@ -86,7 +89,7 @@ pub enum Action {
 
 impl Action {
     /// All actions.
-    pub const ALL: [Self; 14] = [
+    pub const ALL: &[Self] = &[
         Self::Kill,
         Self::Restart,
         Self::Crash,
@@ -129,7 +132,7 @@ impl Action {
     }
 
     /// Whether a step may leave out the names of pods, and means all of them then.
-    pub const fn can_be_general(self) -> bool {
+    pub(crate) const fn can_be_general(self) -> bool {
         !matches!(self, Self::Kill | Self::Crash | Self::Freeze | Self::CutOff | Self::LoseDisk | Self::Recover)
     }
 
@@ -147,6 +150,7 @@ impl Action {
 /// The expected state of the cluster at the end of a scenario. Lost rows and a split brain are never expected.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[non_exhaustive]
 pub enum Ends {
     /// There is a leader, and all pods are Ready members.
     #[default]

@@ -33,11 +33,6 @@ impl Simulator {
         Self::behaving(topology, Behaviour::of(topology))
     }
 
-    /// Creates a simulator whose scripts and probes behave differently after the installation.
-    pub fn behaving(topology: &Topology, behaviour: Behaviour) -> Self {
-        Self { settings: Settings::of(topology), behaviour }
-    }
-
     /// Plays a scenario and returns only the verdict, which is faster than [`Simulator::play`].
     pub fn verdict(&self, scenario: &Scenario, seed: u64) -> Verdict {
         self.verdict_from(self.start(scenario, seed), scenario)
@@ -76,6 +71,15 @@ impl Simulator {
         world.reset_clock();
         world.recorder.clear();
         world
+    }
+}
+
+/// The methods of [`Simulator`] for rqchart's own crates.
+#[easy_ext::ext(SimulatorExt)]
+pub impl Simulator {
+    /// Creates a simulator whose scripts and probes behave differently after the installation.
+    fn behaving(topology: &Topology, behaviour: Behaviour) -> Self {
+        Self { settings: Settings::of(topology), behaviour }
     }
 }
 

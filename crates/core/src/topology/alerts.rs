@@ -391,7 +391,7 @@ mod tests {
         let expression = |replicas: u32, max_voters: u32| {
             let metrics = json!({ "exporter": { "enabled": true }, "alerts": { "enabled": true } });
             let values = json!({ "replicas": replicas, "maxVoters": max_voters, "metrics": metrics });
-            let rules = resolved(&values).monitoring.alerts.unwrap().rules;
+            let rules = resolved(&values).monitoring.alerts.clone().unwrap().rules;
             let rule = rules.into_iter().find(|rule| rule["alert"] == "RqliteNoMargin")?;
             rule["expr"].as_str().map(str::to_owned)
         };

@@ -299,7 +299,7 @@ mod tests {
     }
 
     fn resolved(values: &Value) -> Vec<Argument> {
-        topology::resolved(values).voters.arguments
+        topology::resolved(values).voters.arguments.clone()
     }
 
     #[test]

@@ -308,8 +308,9 @@ mod tests {
                 "backup": { "automatic": { "s3": { "bucket": upload_bucket, "path": "p" } } },
                 "restore": { "s3": { "bucket": restore_bucket, "path": "p" } },
             }));
-            let pods = (topology.voters.pod_annotations, topology.voters.arguments, topology.voters.pod);
-            (pods, topology.backup.files)
+            let voters = topology.voters.clone();
+            let pods = (voters.pod_annotations, voters.arguments, voters.pod);
+            (pods, topology.backup.files.clone())
         };
         let (pods, files) = resolve("a", "b");
         let (pods_after_restore_change, files_after_restore_change) = resolve("a", "c");
@@ -325,7 +326,7 @@ mod tests {
             json!({ "interval": "1m", "s3": { "bucket": "b", "path": "p", "credentialsSecret": { "name": "s3" } } });
         let suspended = resolved(&json!({ "backup": { "automatic": automatic, "suspendAutomatic": true } }));
         let without = resolved(&json!({}));
-        assert_eq!((suspended.backup, suspended.voters), (without.backup, without.voters));
+        assert_eq!((&suspended.backup, &suspended.voters), (&without.backup, &without.voters));
     }
 
     #[test]

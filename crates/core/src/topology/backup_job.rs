@@ -139,7 +139,7 @@ mod tests {
         }));
         let names = |mounts: &[Mount]| mounts.iter().map(|mount| mount.name.to_string()).collect::<Vec<_>>();
         assert_eq!(names(&topology.voters.pod.mounts), ["scripts", "tmp", "backup", "backup-key", "restore-key"]);
-        assert_eq!(names(&topology.backup.scheduled.unwrap().mounts), ["scripts", "tmp", "backups"]);
+        assert_eq!(names(&topology.backup.scheduled.as_ref().unwrap().mounts), ["scripts", "tmp", "backups"]);
     }
 
     #[test]
@@ -150,7 +150,7 @@ mod tests {
         let source = |mounts: &[Mount]| mounts.iter().find(|it| it.name == "auth").unwrap().source["secret"].clone();
         let items = ["probe-password", "backup-password"].map(|key| json!({ "key": key, "path": key }));
         assert_eq!(
-            source(&topology.backup.scheduled.unwrap().mounts),
+            source(&topology.backup.scheduled.as_ref().unwrap().mounts),
             json!({ "secretName": "users", "items": items })
         );
         assert_eq!(source(&topology.voters.pod.mounts), json!({ "secretName": "users" }));
@@ -170,7 +170,7 @@ mod tests {
                 { "name": "in", "mountPath": "/ext/in", "subPath": "a" },
             ],
         }));
-        let job = topology.backup.scheduled.unwrap();
+        let job = topology.backup.scheduled.as_ref().unwrap();
         assert_eq!(job.extra_volumes.iter().map(|volume| volume.name.as_str()).collect::<Vec<_>>(), ["in", "ext"]);
         assert_eq!(
             json!(job.extra_mounts),
@@ -186,7 +186,7 @@ mod tests {
         let tmp = |resources: Value| {
             let topology =
                 resolved(&json!({ "backup": { "scheduled": { "schedule": "@daily", "resources": resources } } }));
-            topology.backup.scheduled.unwrap().mounts[1].source.clone()
+            topology.backup.scheduled.as_ref().unwrap().mounts[1].source.clone()
         };
         let limits = json!({ "limits": { "ephemeral-storage": "30Gi" } });
         assert_eq!(tmp(limits), json!({ "emptyDir": { "sizeLimit": "30Gi" } }));

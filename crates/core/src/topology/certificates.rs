@@ -121,7 +121,7 @@ mod tests {
     fn certificate_names(side: &str, tls: &Value, other_values: &Value) -> Vec<String> {
         let mut values = json!({ "tls": { side: tls } });
         values.as_object_mut().unwrap().extend(other_values.as_object().unwrap().clone());
-        let certificate = resolved(&values).access.certificates.into_iter().next().unwrap();
+        let certificate = resolved(&values).access.certificates[0].clone();
         [certificate.dns_names, certificate.ip_addresses].concat()
     }
 

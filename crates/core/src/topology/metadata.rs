@@ -136,7 +136,6 @@ fn user_labels(values: &Values) -> Vec<(&'static str, Vec<String>)> {
 }
 
 /// Returns a hash of some texts. As an annotation of pods, it restarts them when one of the texts changes.
-#[doc(hidden)] // for plans
 pub fn checksum<'a>(texts: impl IntoIterator<Item = &'a str>) -> String {
     let mut hash = Sha256::new();
     for text in texts {

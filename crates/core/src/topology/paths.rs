@@ -3,7 +3,7 @@
 /// Splits a path into its folders, after resolving `.`, `..` and repeated slashes.
 ///
 /// ```
-/// # use rqchart_core::topology::path_segments;
+/// # use rqchart_core::internal::topology::path_segments;
 /// assert_eq!(path_segments("/etc//rqlite/./"), ["etc", "rqlite"]);
 /// assert_eq!(path_segments("/../tmp/../etc/rqlite"), ["etc", "rqlite"]);
 /// ```
@@ -32,7 +32,7 @@ pub(crate) fn may_leave_folder(path: &str) -> bool {
 /// Whether a path is a folder or something inside it.
 ///
 /// ```
-/// # use rqchart_core::topology::lies_in;
+/// # use rqchart_core::internal::topology::lies_in;
 /// assert!(lies_in("/rqlite/file//data/raft", "/rqlite/file/data"));
 /// assert!(!lies_in("/rqlite/file/data/../backups", "/rqlite/file/data"));
 /// ```

@@ -3,18 +3,18 @@
 use super::Member;
 
 /// All placeholders.
-pub const PLACEHOLDERS: &[&str] = &["{ordinal}", "{pod}"];
+pub(crate) const PLACEHOLDERS: &[&str] = &["{ordinal}", "{pod}"];
 
 /// Replaces the placeholders in a text by the values for one pod.
 ///
 /// Other braces stay, because annotations may contain JSON. Inserted text is not searched for placeholders again.
-pub fn filled(text: &str, member: &Member) -> String {
+pub(crate) fn filled(text: &str, member: &Member) -> String {
     // A pod's number has no braces, so it can't complete the other placeholder.
     text.replace("{ordinal}", &member.ordinal.to_string()).replace("{pod}", &member.pod)
 }
 
 /// Finds words in braces that are not placeholders, such as `{pod_name}`.
-pub fn unknown(text: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn unknown(text: &str) -> impl Iterator<Item = &str> {
     let words = text.match_indices('{').filter_map(|(at, _)| {
         let inner = &text[at + 1..];
         let end = inner.find(|c: char| !c.is_ascii_alphanumeric() && c != '_' && c != '-')?;

@@ -165,7 +165,6 @@ impl Probes {
 
 impl Probe {
     /// Returns whether a handler is known to fail until the node has joined the cluster.
-    #[doc(hidden)] // for the planner
     pub fn waits_for_cluster(handler: &Object) -> bool {
         !matches!(ProbeCheck::of_handler(handler), ProbeCheck::Answers | ProbeCheck::AliveScript)
     }
@@ -195,7 +194,7 @@ mod tests {
     fn what_a_handler_checks_follows_from_its_request_or_command() {
         let check = |handler: Value| {
             let values = json!({ "readinessProbe": { "handler": handler } });
-            resolved(&values).voters.pod.probes.readiness.unwrap().check
+            resolved(&values).voters.pod.probes.readiness.clone().unwrap().check
         };
         let request = |path: &str| json!({ "httpGet": { "path": path, "port": "http" } });
         let command = |words: &[&str]| json!({ "exec": { "command": words } });
@@ -217,7 +216,7 @@ mod tests {
 
     #[test]
     fn a_liveness_check_may_wait_for_each_silent_voter_before_it_fails() {
-        let timeout = |values: &Value| resolved(values).voters.pod.probes.liveness.unwrap().timeout_seconds;
+        let timeout = |values: &Value| resolved(values).voters.pod.probes.liveness.clone().unwrap().timeout_seconds;
         assert_eq!(timeout(&json!({})), 30);
         assert_eq!(timeout(&json!({ "maxVoters": 15 })), 38);
         assert_eq!(timeout(&json!({ "maxVoters": 15, "auth": { "existingSecret": "users" } })), 74);
@@ -226,7 +225,7 @@ mod tests {
     #[test]
     fn the_startup_probe_leaves_time_to_download_a_backup() {
         let failures = |restore: Value| {
-            let probe = resolved(&json!({ "restore": restore })).voters.pod.probes.startup.unwrap();
+            let probe = resolved(&json!({ "restore": restore })).voters.pod.probes.startup.clone().unwrap();
             (probe.period_seconds, probe.failure_threshold)
         };
         assert_eq!(failures(json!({ "timeout": "1h" })), (1, 300), "nothing is restored");

@@ -168,7 +168,7 @@ mod tests {
         let annotations = |own: serde_json::Value, https: bool| {
             let ingress = json!({ "hosts": [{ "host": "db.example.com" }], "annotations": own });
             let tls = json!({ "client": https.then(|| json!({ "secretName": "tls" })) });
-            resolved(&json!({ "ingress": ingress, "tls": tls })).ingress.unwrap().annotations
+            resolved(&json!({ "ingress": ingress, "tls": tls })).ingress.clone().unwrap().annotations
         };
         let key = "nginx.ingress.kubernetes.io/backend-protocol";
         assert!(annotations(json!({}), false).is_empty());

@@ -28,6 +28,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use futures_util::FutureExt as _;
 use k8s_openapi::api::core::v1::Namespace;
+use rqchart::internal::objects::ManifestExt as _;
 use serde_json::json;
 
 use crate::connect::activity::{Holder, only_waiting};

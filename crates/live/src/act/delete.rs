@@ -10,9 +10,10 @@ use kube::api::DeleteParams;
 use rqchart::Manifest;
 use rqchart::internal::ownership::Standing;
 use rqchart::internal::parts::{Hook, ObjectRole, Roles, has_hook_annotation};
+use rqchart::internal::plan::inventory::{application_selector, is_claim_of, named_by_scripts};
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::plan::inventory::{application_selector, is_claim_of, named_by_scripts};
-use rqchart_core::plan::{Set, SetRole};
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::{Set, SetRole};
 use serde_json::json;
 
 use crate::connect::cluster::Cluster;
@@ -89,7 +90,7 @@ impl Cluster {
             return Err(shared.iter().fold(error, |error, sentence| error.and(sentence)));
         }
         let has_no_disk = |set: &Set| matches!(set.role, SetRole::Voters { .. }) && !set.has_claims();
-        let is_ephemeral = rqchart::plan::state(&deleted).sets.iter().any(has_no_disk);
+        let is_ephemeral = rqchart::internal::plan::state(&deleted).sets.iter().any(has_no_disk);
         let awaited_backup = newest(&revisions).and_then(|it| it.awaited_backup().map(str::to_owned));
         let refusal = Box::pin(self.check_database_for(release, &hooks)).await?;
         let [deleted, kept] = [

@@ -8,7 +8,9 @@ mod uploads;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::views::{ObjectExt as _, PodView, data_claim_name};
+use rqchart_core::internal::plan::HasKind as _;
 
 use crate::connect::cluster::Cluster;
 use crate::connect::guard::Owned;

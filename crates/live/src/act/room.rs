@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use rqchart_core::capacity::size_text;
+use rqchart_core::internal::capacity::size_text;
 
 use crate::connect::release::Release;
 use crate::connect::rqlite::NodeState;

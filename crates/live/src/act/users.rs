@@ -7,12 +7,13 @@ use base64::engine::general_purpose::STANDARD;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{ConfigMap, Pod, Secret, Service};
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::reads_key;
+use rqchart::internal::users::{ADDRESS_KEY, client_keys};
 use rqchart::internal::views::{ObjectExt as _, entries, items};
-use rqchart::users::{ADDRESS_KEY, client_keys};
+use rqchart_core::internal::topology::{MEMBER_USER, PROBE_USER};
 use rqchart_core::internal::{POD_USERS, password_key};
 use rqchart_core::settings::{Password, Permission, Username};
-use rqchart_core::topology::{MEMBER_USER, PROBE_USER};
 use serde_json::{Map, Value, json};
 
 use crate::connect::commands::Commands;
@@ -167,7 +168,7 @@ impl Release {
         let mut objects = self.api.list::<Service>("").await?;
         objects.extend(permitted(self.api.get::<ConfigMap>(&self.scripts).await)?.flatten());
         objects.push(set.clone());
-        Ok(rqchart::connect::address(&objects))
+        Ok(rqchart::internal::connect::address(&objects))
     }
 }
 

@@ -4,8 +4,9 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rqchart::internal::chart::ChartExt as _;
 use rqchart::{Chart, Target};
-use rqchart_core::plan::KubeContext;
+use rqchart_core::internal::plan::KubeContext;
 use rqchart_core::release::KubeVersion;
 use rqchart_core::settings::{ApiVersion, DnsLabel};
 

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use rqchart::Manifest;
-use rqchart_core::plan::{KubeContext, quoted};
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::{KubeContext, quoted};
 
 use crate::options::Options;
 

@@ -6,7 +6,7 @@ use futures_util::future::try_join_all;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::ConfigMap;
 use rqchart::Manifest;
-use rqchart::plan::scripts_of;
+use rqchart::internal::plan::scripts_of;
 use rqchart_core::settings::DnsLabel;
 
 use crate::connect::kubernetes::Api;

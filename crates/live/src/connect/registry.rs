@@ -15,9 +15,10 @@ mod tests;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use rqchart::chart::{ChartReference, NamedChart, OciReference};
+use rqchart::Chart;
+use rqchart::internal::chart::archive;
+use rqchart::internal::chart::{ChartReference, NamedChart, OciReference};
 use rqchart::values::Merged;
-use rqchart::{Chart, archive};
 use serde::Deserialize;
 
 use crate::error::{Error, Result};

@@ -8,9 +8,9 @@ use k8s_openapi::api::core::v1::{ConfigMap, Pod};
 use k8s_openapi::jiff::Timestamp;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
+use rqchart::internal::plan::inventory::named_by_scripts;
 use rqchart::internal::views::PodView;
-use rqchart::plan::inventory::named_by_scripts;
-use rqchart_core::plan::{Set, SetRole};
+use rqchart_core::internal::plan::{Set, SetRole};
 use rqchart_core::settings::DnsLabel;
 use serde_json::Value;
 
@@ -49,7 +49,7 @@ impl fmt::Debug for Release {
 impl Release {
     /// `objects` are the StatefulSets that mount the ConfigMap `scripts`, and then that ConfigMap. Returns `None` without voters.
     pub(crate) fn new(api: &Api, objects: Vec<Manifest>, scripts: String, options: &Options) -> Option<Self> {
-        let mut sets = rqchart::plan::state(&objects).sets;
+        let mut sets = rqchart::internal::plan::state(&objects).sets;
         if objects.iter().all(|object| named_by_scripts(object).is_empty()) {
             // The ConfigMap is gone or damaged. The pods still run, and can be asked or backed up.
             for (set, object) in sets.iter_mut().zip(&objects) {

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use hyper::Method;
 use rqchart::internal::views::{PodView, items};
-use rqchart_core::topology::HTTP_PORT;
+use rqchart_core::internal::topology::HTTP_PORT;
 use serde_json::{Value, json};
 use tokio::io::DuplexStream;
 use tokio::time::{Instant, timeout};

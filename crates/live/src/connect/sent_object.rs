@@ -3,8 +3,8 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use rqchart::Manifest;
+use rqchart::internal::plan::LAST_APPLIED;
 use rqchart::internal::views::entries;
-use rqchart::plan::LAST_APPLIED;
 use serde_json::Value;
 
 /// Kubernetes allows 256 KiB for all annotations of an object.

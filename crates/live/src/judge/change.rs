@@ -31,8 +31,9 @@ pub(crate) mod volume_sizes;
 mod warnings;
 
 use rqchart::Target;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::ApplicationChange;
-use rqchart::plan::{Options, plan_with};
+use rqchart::internal::plan::{Options, plan_with};
 use rqchart_core::plan::{ConsequenceKind, ObjectRef, Plan, Source, Sources};
 
 use crate::connect::kubernetes::of_kind;

@@ -4,8 +4,10 @@ use rqchart::Manifest;
 use rqchart::internal::has_port;
 use rqchart::internal::views::{ContainerView, ObjectExt, entries, items};
 use rqchart_core::internal::ChangedField;
+use rqchart_core::internal::plan::FieldChangeExt as _;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::topology::{HTTP_PORT, RAFT_PORT};
 use rqchart_core::plan::{FieldChange, ObjectChange};
-use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
 use serde_json::Value;
 
 use crate::connect::rqlite::Mounted;
@@ -57,7 +59,7 @@ pub(crate) fn needed_keys(live: &Manifest, sets: &[Manifest]) -> Vec<String> {
         let origins = words.flat_map(|word| word.split(['=', ',', ' '])).filter_map(|path| files.origin(path));
         needed.extend(origins.filter(|(kind, name, _)| is_this(kind, name)).map(|(.., key)| key.to_owned()));
     }
-    if sets.iter().any(|set| rqchart::plan::scripts_of(set).is_some_and(|name| is_this("ConfigMap", name))) {
+    if sets.iter().any(|set| rqchart::internal::plan::scripts_of(set).is_some_and(|name| is_this("ConfigMap", name))) {
         let lines = entries(&live.object["data"]).values().filter_map(Value::as_str).flat_map(str::lines);
         let sourced = lines.filter_map(|line| line.strip_prefix(". \"")?.strip_suffix('"')?.rsplit('/').next());
         needed.extend(sourced.map(str::to_owned));

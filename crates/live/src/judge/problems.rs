@@ -22,7 +22,7 @@ pub(crate) mod workloads;
 
 use std::collections::BTreeSet;
 
-use rqchart_core::rqlited::{BUGS, Remedy, Version};
+use rqchart_core::internal::rqlited::{BUGS, Remedy, Version};
 use serde::{Deserialize, Serialize};
 
 use crate::connect::commands::Commands;

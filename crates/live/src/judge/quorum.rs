@@ -1,6 +1,6 @@
 //! Decides whether a step may go on: whether the cluster keeps its quorum, and its pods have caught up.
 
-use rqchart_core::quorum::majority;
+use rqchart_core::internal::quorum::majority;
 
 use crate::error::{Error, Result};
 use crate::observe::observation::{Observation, SeenPod};

@@ -1,7 +1,7 @@
 //! Asks core's model of capacity with the measured sizes: how large the database may grow, and whether an operation has room.
 
-use rqchart_core::capacity::{Capacity, Limit, Resource, gibibytes, size_text};
-use rqchart_core::diagnostic::dotted;
+use rqchart_core::internal::capacity::{Capacity, Limit, Resource, gibibytes, size_text};
+use rqchart_core::internal::diagnostic::dotted;
 use rqchart_core::internal::{Operation, volume_size_with};
 
 use crate::error::{Error, Result};

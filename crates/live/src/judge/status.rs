@@ -1,7 +1,7 @@
 //! Decides the state of a release: whether it is healthy, its pods, and its problems.
 
 use k8s_openapi::jiff::Timestamp;
-use rqchart_core::sql::{Volatile, summarize};
+use rqchart_core::internal::sql::{Volatile, summarize};
 use serde::Serialize;
 
 use crate::error::{Error, Result};

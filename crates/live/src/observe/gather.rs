@@ -15,7 +15,7 @@ use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod, Secret};
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart_core::plan::Set;
+use rqchart_core::internal::plan::Set;
 use tokio::time::Instant;
 
 use crate::connect::release::Release;

@@ -3,10 +3,11 @@
 use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::ConfigMap;
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::ownership::{Ownership, Standing};
+use rqchart::internal::plan::inventory::{self, is_claim_of, is_database};
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::plan::inventory::{self, is_claim_of, is_database};
-use rqchart_core::kinds::is_cluster_scoped;
+use rqchart_core::internal::kinds::is_cluster_scoped;
 
 use crate::connect::cluster::Cluster;
 use crate::connect::commands::Commands;

@@ -7,8 +7,9 @@ use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::jiff::Timestamp;
 use kube::api::LogParams;
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
+use rqchart::internal::plan::unready_reason;
 use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
-use rqchart::plan::unready_reason;
 
 use crate::connect::kubernetes::ordinal;
 use crate::connect::release::Release;
@@ -67,7 +68,7 @@ impl Release {
     /// If pods can't be listed. A log that can't be read is in [`Logs::errors`].
     pub async fn logs(&self, options: &LogOptions) -> Result<Logs> {
         let mut pods = self.database_pods().await?;
-        let mut helpers = self.api.list::<Pod>(&rqchart::plan::inventory::selector(self.name())).await?;
+        let mut helpers = self.api.list::<Pod>(&rqchart::internal::plan::inventory::selector(self.name())).await?;
         // The pods of the database's jobs have the label that its NetworkPolicy selects.
         let is_of_database = |pod: &Manifest| pod.label("rqchart/pods-of").is_some() || pod.has_rqlite_label();
         helpers.retain(|pod| is_of_database(pod) && pods.iter().all(|known| known.name != pod.name));

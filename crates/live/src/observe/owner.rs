@@ -3,8 +3,8 @@
 use std::fmt;
 
 use rqchart::Manifest;
-use rqchart::plan::{gitops, has_helm_mark};
-use rqchart_core::plan::GitOps;
+use rqchart::internal::plan::{gitops, has_helm_mark};
+use rqchart_core::internal::plan::GitOps;
 
 /// Another tool that manages a release. It would undo changes, or lose track of them.
 #[derive(Debug, Clone, PartialEq, Eq)]

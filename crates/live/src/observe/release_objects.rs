@@ -4,10 +4,12 @@ use futures_util::future::join_all;
 use k8s_openapi::api::core::v1::{Secret, Service};
 use rqchart::Manifest;
 use rqchart::internal::OtherAddress;
+use rqchart::internal::objects::ManifestExt as _;
+use rqchart::internal::plan::LAST_APPLIED;
+use rqchart::internal::plan::inventory::named_by_scripts;
+use rqchart::internal::requirements::{self, Requirement};
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::plan::LAST_APPLIED;
-use rqchart::plan::inventory::named_by_scripts;
-use rqchart::requirements::{self, Requirement};
+use rqchart_core::internal::plan::HasKind as _;
 use serde_json::{Value, json};
 
 use crate::connect::cluster::Cluster;
@@ -104,7 +106,7 @@ impl Cluster {
     /// Returns a user of a release who may send a query, if its Secret can be read.
     #[doc(hidden)] // for the CLI
     pub async fn query_user(&self, objects: &[Manifest]) -> Option<String> {
-        rqchart::connect::query_user(&self.api.get::<Secret>(users_secret(objects)?).await.ok()??)
+        rqchart::internal::connect::query_user(&self.api.get::<Secret>(users_secret(objects)?).await.ok()??)
     }
 }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use rqchart::internal::views::items;
-use rqchart_core::sql::{self, Hazard, Volatile};
+use rqchart_core::internal::sql::{self, Hazard, Volatile};
 use serde_json::Value;
 use tokio::time::timeout;
 

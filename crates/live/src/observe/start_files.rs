@@ -8,6 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use futures_util::future::join_all;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::views::{ObjectExt as _, entries};
 
 use crate::connect::kubernetes::{ordinal, reference};

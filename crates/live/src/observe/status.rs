@@ -3,7 +3,7 @@
 use k8s_openapi::api::apps::v1::StatefulSet;
 use rqchart::Manifest;
 use rqchart::internal::views::PodView;
-use rqchart_core::sql::Hazard;
+use rqchart_core::internal::sql::Hazard;
 
 use crate::connect::gate::Reason;
 use crate::connect::release::Release;

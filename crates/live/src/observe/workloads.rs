@@ -5,9 +5,11 @@ use k8s_openapi::api::batch::v1::Job;
 use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{Parts, has_hook_annotation};
+use rqchart::internal::plan::inventory::{pod_selector, selector};
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::plan::inventory::{pod_selector, selector};
+use rqchart_core::internal::plan::HasKind as _;
 
 use crate::connect::kubernetes::Api;
 use crate::connect::release::Release;

@@ -1,10 +1,10 @@
 //! The schema of a chart's own values.
 
-use rqchart_core::internal::{CUSTOM, CustomSchema};
-use rqchart_core::schema;
+use rqchart_core::internal::{CUSTOM, CustomSchema, schema};
 use serde_json::Value;
 
 use super::{CUSTOM_SCHEMA, Chart, embedded_file};
+use crate::chart::ChartExt as _;
 use crate::{Error, values};
 
 impl Chart {
@@ -17,13 +17,6 @@ impl Chart {
         self.add_custom(schema::document().clone(), false)
     }
 
-    /// Returns the same in draft 7, for editors. It accepts a file that leaves required keys to another one.
-    #[doc(hidden)] // for the program
-    pub fn editor_schema(&self) -> Result<Value, Error> {
-        let schema = embedded_file("values.schema.json").and_then(|text| text.parse().ok());
-        self.add_custom(schema.expect("the built-in chart has a schema"), true)
-    }
-
     /// Returns the schema of its own values alone, without their defaults. Null if it has none.
     pub(crate) fn own_schema(&self) -> Result<Value, Error> {
         Ok(self.custom_schema()?.map(|schema| schema.with_defaults(&Value::Null, false)).unwrap_or_default())
@@ -34,16 +27,25 @@ impl Chart {
         schema.map_err(|reason| Error::Chart { file: CUSTOM_SCHEMA.to_owned(), reason })
     }
 
-    /// Parses [its own values](Self::own_values).
-    #[doc(hidden)] // for the other crates
-    pub fn own_defaults(&self) -> Value {
-        values::file("", self.own_values().unwrap_or_default().as_bytes()).into_values()
-    }
-
     fn add_custom(&self, mut schema: Value, is_partial: bool) -> Result<Value, Error> {
         if let Some(custom) = self.custom_schema()? {
             schema["properties"][CUSTOM] = custom.with_defaults(&self.own_defaults()[CUSTOM], is_partial);
         }
         Ok(schema)
+    }
+}
+
+/// The methods of [`Chart`] about its own values, for rqchart's own crates.
+#[easy_ext::ext(ChartSchemaExt)]
+pub impl Chart {
+    /// Returns the same in draft 7, for editors. It accepts a file that leaves required keys to another one.
+    fn editor_schema(&self) -> Result<Value, Error> {
+        let schema = embedded_file("values.schema.json").and_then(|text| text.parse().ok());
+        self.add_custom(schema.expect("the built-in chart has a schema"), true)
+    }
+
+    /// Parses [its own values](Self::own_values).
+    fn own_defaults(&self) -> Value {
+        values::file("", self.own_values().unwrap_or_default().as_bytes()).into_values()
     }
 }

@@ -78,21 +78,18 @@ impl OciReference {
     }
 
     /// Returns the same address with a digest.
-    #[doc(hidden)] // for rqchart-live
     #[must_use]
     pub fn pinned(&self, digest: &str) -> Self {
         Self { digest: Some(digest.to_owned()), ..self.clone() }
     }
 
     /// Whether a text is `sha256:` and a hash.
-    #[doc(hidden)] // for rqchart-live
     pub fn is_digest(text: &str) -> bool {
         let is_hash = |hash: &str| hash.len() == 64 && hash.bytes().all(|c| matches!(c, b'0'..=b'9' | b'a'..=b'f'));
         text.strip_prefix("sha256:").is_some_and(is_hash)
     }
 
     /// Whether a tag is one version. Helm takes all others, such as `1.x`, for ranges.
-    #[doc(hidden)] // for rqchart-live
     pub fn is_exact_version(tag: &str) -> bool {
         let numbers = tag.strip_prefix('v').unwrap_or(tag).split(['-', '+', '_']).next().unwrap_or_default();
         let is_number = |part: &str| !part.is_empty() && part.bytes().all(|c| c.is_ascii_digit());

@@ -10,7 +10,6 @@ pub(super) const NOTES: [&str; 2] = ["templates/NOTES.txt", "templates/NOTES.txt
 pub(crate) const FILES: &str = "files/";
 
 /// The purpose of a file in a chart's folder.
-#[doc(hidden)] // for the program
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role {
     /// Rendering needs it, so it is an error if it can't be read.
@@ -26,7 +25,6 @@ pub enum Role {
 }
 
 /// Why a file isn't a part of its chart.
-#[doc(hidden)] // for the program
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Unused {
     /// Its path has no meaning.

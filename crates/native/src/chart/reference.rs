@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::internal::CHART_KEY;
-use rqchart_core::rules::elsewhere::CHART_REFERENCE;
+use rqchart_core::internal::rules::elsewhere::CHART_REFERENCE;
 use serde_json::Value;
 
 use super::oci::OciReference;
@@ -22,7 +22,7 @@ const EXAMPLES: &str =
 /// # Example
 ///
 /// ```
-/// use rqchart::chart::ChartReference;
+/// use rqchart::internal::chart::ChartReference;
 ///
 /// let ChartReference::Registry(address) = "oci://registry.example.com/charts/shop:1.1.0".parse()? else { panic!() };
 /// assert_eq!((address.repository(), address.version()), ("charts/shop", Some("1.1.0")));
@@ -109,7 +109,7 @@ impl NamedChart {
     ///
     /// ```
     /// let values = rqchart::values::file("prod/shop.yaml", b"replicas: 3\nchart: ../charts/shop\n");
-    /// let named = rqchart::chart::NamedChart::find(&values).unwrap().unwrap();
+    /// let named = rqchart::internal::chart::NamedChart::find(&values).unwrap().unwrap();
     /// assert_eq!((named.reference.to_string().as_str(), named.line), ("../charts/shop", 2));
     /// ```
     pub fn find(values: &Merged<'_>) -> Result<Option<Self>, Box<Finding>> {
@@ -119,7 +119,6 @@ impl NamedChart {
     }
 
     /// Does the same for layers. It doesn't parse them if none can have the key.
-    #[doc(hidden)] // for the program
     pub fn find_in(layers: &[Layer<'_>]) -> Result<Option<Self>, Box<Finding>> {
         // An escape can spell the key, too.
         let may_have_key = |layer: &Layer<'_>| layer.text().contains(CHART_KEY) || layer.text().contains('\\');
@@ -127,7 +126,6 @@ impl NamedChart {
     }
 
     /// Returns the error for a chart that can't be loaded.
-    #[doc(hidden)] // for the program
     pub fn mistake(message: &str, hint: Option<&str>) -> Finding {
         let mut error = Finding::error(Code::InvalidValue, POINTER, message).with_rule(&CHART_REFERENCE);
         error.hint = hint.map(str::to_owned);
@@ -135,7 +133,6 @@ impl NamedChart {
     }
 
     /// Returns an error if the values of a chart name a chart themselves.
-    #[doc(hidden)] // for the program
     pub fn refuse_in_chart(values: &Merged<'_>) -> Option<Finding> {
         values.values().get(CHART_KEY).filter(|value| !value.is_null())?;
         let hint = "remove this line. It belongs into the values file of a release";

@@ -1,6 +1,6 @@
 //! Recognizes the scripts of released charts by their checksums.
 
-use rqchart_core::topology::checksum;
+use rqchart_core::internal::topology::checksum;
 
 use super::embedded_file;
 

@@ -7,10 +7,10 @@
 
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::{is_within, pointer};
 use rqchart_core::internal::CUSTOM;
+use rqchart_core::internal::diagnostic::{is_within, pointer};
+use rqchart_core::internal::schema::{Reference, Setting};
 use rqchart_core::release::Release;
-use rqchart_core::schema::{Reference, Setting};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -70,7 +70,7 @@ impl Origins {
 /// # Example
 ///
 /// ```
-/// use rqchart::origins::origins;
+/// use rqchart::internal::diff::origins::origins;
 /// use rqchart::{Chart, Renderer};
 /// use rqchart_core::release::{KubeVersion, Release};
 ///

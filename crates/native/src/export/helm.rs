@@ -6,9 +6,10 @@
 use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::release::ChartInfo;
 use rqchart_core::topology::Topology;
+use rqchart_yaml::writer;
 
+use crate::Document;
 use crate::values;
-use crate::{Document, yaml_string};
 
 /// The longest release name that Helm accepts.
 const MAX_RELEASE_NAME: usize = 53;
@@ -28,7 +29,8 @@ pub fn check_release_name(name: &str) -> Option<Finding> {
 /// # Example
 ///
 /// ```
-/// use rqchart::{Chart, Renderer, export::helm};
+/// use rqchart::{Chart, Renderer};
+/// use rqchart::internal::export::helm;
 /// use rqchart_core::release::{KubeVersion, Release};
 ///
 /// let chart = Chart::embedded();
@@ -95,8 +97,8 @@ fn description(topology: &Topology, chart: &ChartInfo) -> String {
          type: application\n\
          version: {}\n\
          {version}",
-        yaml_string(&chart.name),
-        yaml_string(&chart.version),
+        writer::string(&chart.name),
+        writer::string(&chart.version),
     )
 }
 
@@ -190,7 +192,7 @@ mod tests {
             json!({ "<no value>": "{{ .Values.a }} {{`" }),
         ] {
             let object = json!({ "kind": "ConfigMap", "data": data });
-            let text = crate::yaml_document(&object);
+            let text = rqchart_yaml::writer::document(&object);
             assert_eq!(through_helm(&protected(&text)), object, "{text}");
         }
         let text = "kind: Service\nspec: {}\n";

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::diagnostic::FindingExt as _;
-use rqchart_core::diagnostic::{Code, Finding, Location, is_within};
 use rqchart_core::internal::CUSTOM;
+use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::diagnostic::{Code, Finding, Location, is_within};
 use serde_json::Value;
 
 use crate::values::Merged;

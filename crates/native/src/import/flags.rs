@@ -1,12 +1,12 @@
 //! Turns the flags of an old rqlited into settings of a new release. The schema knows the flag of each setting that tunes rqlite.
 
+use rqchart_core::internal::manual::MANUAL;
+use rqchart_core::internal::rqlited::is_true;
+use rqchart_core::internal::rqlited::{Flag, Kind, Version};
+use rqchart_core::internal::rules::is_reserved_argument;
+use rqchart_core::internal::schema::{self, Reference, Setting};
+use rqchart_core::internal::topology::flag_name;
 use rqchart_core::internal::{flag_value, split_flag};
-use rqchart_core::manual::MANUAL;
-use rqchart_core::rqlited::is_true;
-use rqchart_core::rqlited::{Flag, Kind, Version};
-use rqchart_core::rules::is_reserved_argument;
-use rqchart_core::schema::{self, Reference, Setting};
-use rqchart_core::topology::flag_name;
 use serde_json::{Value, json};
 
 use super::loss::{Harm, Loss};

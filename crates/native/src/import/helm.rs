@@ -29,7 +29,6 @@ use draft::{Content, Draft};
 pub use text::{Imported, PodPasswords};
 
 /// Returns whether the official chart has a key such as `persistence` or `rqlite.replicaCount`.
-#[doc(hidden)] // for the CLI
 pub fn has_key(path: &str) -> bool {
     let path = path.strip_prefix("rqlite.").unwrap_or(path);
     keys::KEYS
@@ -46,7 +45,8 @@ pub fn has_key(path: &str) -> bool {
 /// # Example
 ///
 /// ```
-/// use rqchart::{import::helm, values};
+/// use rqchart::values;
+/// use rqchart::internal::import::helm;
 ///
 /// let values = values::file("values.yaml", b"replicaCount: 3\npersistence: { size: 20Gi }\n");
 /// let text = helm::convert(&values).unwrap().values("rqchart import helm values.yaml");

@@ -20,8 +20,9 @@ mod shorten;
 mod tests;
 
 use rqchart_core::diagnostic::{Code, Finding, Findings};
-use rqchart_core::manual::MANUAL;
-use rqchart_core::plan::is_rqlite_image;
+use rqchart_core::internal::manual::MANUAL;
+use rqchart_core::internal::plan::is_rqlite_image;
+use rqchart_yaml::writer;
 use serde_json::Value;
 
 use super::shapes::{START_OVER, Shape};
@@ -29,7 +30,7 @@ use super::{comment, comment_list};
 use crate::objects::release_namespace;
 use crate::objects::views::{PodView, list};
 use crate::releases::rendered_release::RenderedRelease;
-use crate::{Manifest, Target, plan, yaml_document};
+use crate::{Manifest, Target, plan};
 
 /// Values that were derived from manifests.
 #[derive(Debug, Clone)]
@@ -56,7 +57,8 @@ pub struct Imported {
 /// # Example
 ///
 /// ```
-/// use rqchart::{Target, import, render};
+/// use rqchart::{Target, render};
+/// use rqchart::internal::import;
 ///
 /// let objects = render("{replicas: 5, storage: {size: 20Gi}}", &Target::new("rqdb", "db"))?.objects();
 /// let imported = import::manifests::convert(&objects, None)?;
@@ -115,7 +117,6 @@ fn no_cluster(objects: &[Manifest]) -> Finding {
 }
 
 /// Returns those objects of a namespace that belong to a StatefulSet or a Deployment that this chart hasn't rendered.
-#[doc(hidden)] // for the program
 pub fn select(objects: &[Manifest], name: &str) -> Vec<Manifest> {
     let is_requested =
         |set: &&Manifest| foreign::is_foreign_database(set) && (set.name == name || set.release() == Some(name));
@@ -143,6 +144,6 @@ impl Imported {
         text.extend(self.notes.iter().map(|note| format!("#\n{}", comment(note))));
         let title = if self.is_own { "Not carried over:" } else { "Not carried over, the most important first:" };
         text.push_str(&comment_list(title, &self.differences));
-        text + &yaml_document(&self.values)
+        text + &writer::document(&self.values)
     }
 }

@@ -1,6 +1,6 @@
 //! The version of rqlite that a new release gets.
 
-use rqchart_core::rqlited::Version;
+use rqchart_core::internal::rqlited::Version;
 
 use super::loss::{Harm, Loss};
 

@@ -1,8 +1,8 @@
 //! Finds the keys below `global` that other charts follow. This chart ignores them.
 
-use rqchart_core::diagnostic::{Code, Finding, dotted};
-use rqchart_core::rules::elsewhere::GLOBAL_VALUES;
-use rqchart_core::schema::Reference;
+use rqchart_core::internal::diagnostic::{Code, Finding, dotted};
+use rqchart_core::internal::rules::elsewhere::GLOBAL_VALUES;
+use rqchart_core::internal::schema::Reference;
 use serde_json::Value;
 
 /// Returns a warning for each, until the settings that replace it are set. A file can be shared with such charts.

@@ -2,9 +2,9 @@
 
 use std::cell::LazyCell;
 
-use rqchart_core::diagnostic::{Code, Finding, is_within, pointer};
-use rqchart_core::rules::elsewhere::{ENCRYPTED_VALUES, HELM_TEMPLATE, SECRET_PLACEHOLDER};
-use rqchart_core::schema::Reference;
+use rqchart_core::internal::diagnostic::{Code, Finding, is_within, pointer};
+use rqchart_core::internal::rules::elsewhere::{ENCRYPTED_VALUES, HELM_TEMPLATE, SECRET_PLACEHOLDER};
+use rqchart_core::internal::schema::Reference;
 use serde_json::Value;
 
 use crate::findings::locate;

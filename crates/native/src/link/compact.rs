@@ -1,6 +1,6 @@
 //! The values in a link: without defaults, in a fixed order.
 
-use rqchart_core::schema::{self, Reference, Setting};
+use rqchart_core::internal::schema::{self, Reference, Setting};
 use serde_json::{Map, Value};
 
 /// Removes the values that equal their defaults. Returns all values if that would change their meaning.

@@ -1,12 +1,13 @@
 //! Decides which of a chart's own values a link has. Free text can be a password under any name, so its author or its user must allow it.
 
-use rqchart_core::diagnostic::{is_within, pointer, pointer_keys};
 use rqchart_core::internal::CUSTOM;
+use rqchart_core::internal::diagnostic::{is_within, pointer, pointer_keys};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 
 use crate::Chart;
+use crate::chart::ChartSchemaExt as _;
 use crate::values::secrets::{Search, are_secret, contains_secret, is_secret_name};
 
 /// One of a chart's own values that may be private: a text, a list of texts, or a number such as a PIN.

@@ -1,6 +1,6 @@
 use proptest::collection::vec;
 use proptest::prelude::*;
-use rqchart_core::schema;
+use rqchart_core::internal::schema;
 use serde_json::json;
 
 use super::*;

@@ -4,8 +4,8 @@ mod script;
 mod variables;
 
 use rqchart_core::internal::flag_value;
-use rqchart_core::rqlited::{Flag, Kind, is_true};
-use rqchart_core::topology::flag_name;
+use rqchart_core::internal::rqlited::{Flag, Kind, is_true};
+use rqchart_core::internal::topology::flag_name;
 use serde_json::Value;
 
 use super::as_text;

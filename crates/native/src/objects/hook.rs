@@ -1,6 +1,6 @@
 //! Reads the annotations of Helm's hooks, as Helm does.
 
-use rqchart_core::kinds;
+use rqchart_core::internal::kinds;
 
 use super::views::ObjectExt as _;
 use crate::Manifest;

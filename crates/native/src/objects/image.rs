@@ -1,6 +1,6 @@
 //! The parts of an image's name.
 
-use rqchart_core::rqlited::Version;
+use rqchart_core::internal::rqlited::Version;
 use rqchart_core::settings::{Registry, Repository, Tag};
 
 /// The parts of `repository:tag@digest`.

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
-use rqchart_core::diagnostic::{Code, Finding, MAX_FINDINGS, dotted};
+use rqchart_core::internal::diagnostic::{Code, Finding, MAX_FINDINGS, dotted};
 use serde_json::Value;
 
 use super::{Manifest, documents, release_namespace, text};
@@ -58,7 +58,7 @@ fn parse_document(document: &Document) -> Result<Manifest, String> {
 ///
 /// ```
 /// let text = "apiVersion: v1\nkind: Service\nmetadata: {name: a}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: b}\n";
-/// let manifests = rqchart::objects::parse_text("objects.yaml", text).unwrap();
+/// let manifests = rqchart::internal::objects::parse_text("objects.yaml", text).unwrap();
 /// assert_eq!((manifests.len(), manifests[1].kind.as_str()), (2, "Secret"));
 /// ```
 pub fn parse_text(name: &str, text: &str) -> Result<Vec<Manifest>, Vec<Finding>> {
@@ -143,7 +143,7 @@ pub(crate) fn list_items(mut object: Value) -> Vec<Value> {
 /// `kind`.
 ///
 /// ```
-/// use rqchart::objects::is_manifests;
+/// use rqchart::internal::objects::is_manifests;
 /// assert!(is_manifests("# a comment\n---\n---\nkind: Service\napiVersion: v1\n"));
 /// assert!(!is_manifests("replicas: 5\n"));
 /// ```

@@ -14,12 +14,14 @@ mod pruning;
 pub(super) mod releases;
 mod shared_backups;
 
-use rqchart_core::plan::{Concern, ConsequenceKind, Fate, ObjectChange, Remedy, quoted};
+use rqchart_core::internal::plan::ObjectChangeExt as _;
+use rqchart_core::internal::plan::{Concern, ConsequenceKind, Fate, ObjectChange, Remedy, quoted};
 
 use super::compare::Changes;
 use super::compare::fields::Changed;
 use super::read::inventory::{ONLY_LABELLED, delete_arguments};
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::ObjectExt as _;
 use crate::releases::running::is_database;
 use releases::ReleaseChange;
@@ -35,7 +37,7 @@ pub(super) fn run(mut changes: Changes<'_>) -> Judgement<'_> {
     let (hazards, shared_backups) = (hazards::find(&changes), shared_backups::find(sides));
     for (Changed { manifest, change, .. }, hazards) in changes.objects.iter_mut().zip(hazards) {
         change.stopped_at = sides.stopped_updates.get(&manifest.identity(None)).cloned();
-        change.hazards = hazards.into_iter().chain(shared_backups.get(&manifest.identity(None)).copied()).collect();
+        change.add_hazards(hazards.into_iter().chain(shared_backups.get(&manifest.identity(None)).copied()));
     }
     cluster::mark_fitting_claims(sides, &mut changes.objects);
     let mut concerns = cluster::concerns(sides);

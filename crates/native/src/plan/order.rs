@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::HashSet;
 
-use rqchart_core::plan::{self, Context, Plan, PlanVerdict, Source, Sources, State, Step};
+use rqchart_core::internal::plan::{self, Context, Plan, PlanVerdict, Source, Sources, State, Step};
 
 use super::judge::Judgement;
 use super::judge::releases::ReleaseChange;

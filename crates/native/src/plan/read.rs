@@ -21,7 +21,7 @@ pub(super) mod users;
 
 use std::collections::HashMap;
 
-use rqchart_core::plan::State;
+use rqchart_core::internal::plan::State;
 use rqchart_core::release::KubeVersion;
 
 use super::Options;

@@ -1,8 +1,12 @@
-use rqchart_core::plan::{ConsequenceKind, Fate, FieldChange, ObjectChange, PlanVerdict, SetRole, Source, Strategy};
+use rqchart_core::internal::plan::{
+    ConsequenceKind, Fate, FieldChange, ObjectChange, PlanVerdict, SetRole, Source, Strategy,
+};
 use rqchart_core::release::KubeVersion;
 use serde_json::{Value, json};
 
+use super::read::normalize;
 use super::*;
+use crate::releases::roles;
 use crate::{Target, objects, render};
 
 fn read(text: &str) -> Vec<Manifest> {
@@ -234,7 +238,7 @@ fn what_kubernetes_refuses_depends_on_its_version() {
     let set = |limit: u32| object("StatefulSet", &format!("spec: {{revisionHistoryLimit: {limit}}}"));
     for (version, verdict) in [("1.32", PlanVerdict::NeedsSteps), ("1.33", PlanVerdict::Safe)] {
         let version = KubeVersion::parse(version).unwrap();
-        let plan = plan_for(&set(1), &set(2), version, |_| Sources::default());
+        let plan = plan_with(&set(1), &set(2), version, Options::default(), |_| Sources::default());
         assert_eq!(plan.verdict, verdict, "{version:?}");
     }
 }
@@ -467,8 +471,20 @@ fn each_of_several_releases_gets_a_plan_of_its_own() {
         let names = applied.iter().filter_map(|manifest| manifest.namespace.clone()).collect::<Vec<_>>();
         Sources { old: Source::Unknown, new: Source::Files(format!("-f {}", names[0])) }
     };
-    let plan = plan_for(&releases(&three, &three), &releases(&three, &one), KubeVersion::DEFAULT, sources);
-    let single = plan_for(&rendered_in("c", &three), &rendered_in("c", &one), KubeVersion::DEFAULT, sources);
+    let plan = plan_with(
+        &releases(&three, &three),
+        &releases(&three, &one),
+        KubeVersion::DEFAULT,
+        Options::default(),
+        sources,
+    );
+    let single = plan_with(
+        &rendered_in("c", &three),
+        &rendered_in("c", &one),
+        KubeVersion::DEFAULT,
+        Options::default(),
+        sources,
+    );
     assert_eq!((plan.verdict, plan.verdict), (PlanVerdict::Dangerous, single.verdict));
     assert_eq!((&plan.objects, &plan.restarts), (&single.objects, &single.restarts));
     assert_eq!(plan.consequences[0].message, format!("rqdb in c: {}", single.consequences[0].message));
@@ -476,7 +492,13 @@ fn each_of_several_releases_gets_a_plan_of_its_own() {
     assert_eq!(commands(&plan), commands(&single));
     assert!(commands(&plan).contains(&"kubectl apply -f c".to_owned()));
     // One more release is no other cluster.
-    let plan = plan_for(&rendered_in("a", &three), &releases(&three, &three), KubeVersion::DEFAULT, sources);
+    let plan = plan_with(
+        &rendered_in("a", &three),
+        &releases(&three, &three),
+        KubeVersion::DEFAULT,
+        Options::default(),
+        sources,
+    );
     assert_eq!(plan.verdict, PlanVerdict::Safe, "{:?}", plan.consequences);
 }
 

@@ -7,8 +7,8 @@
 use std::fmt;
 
 use rqchart_core::internal::MIN_SCRIPT_TIMEOUT;
+use rqchart_core::internal::topology::{Topology, TopologyDetails};
 use rqchart_core::settings::Formation;
-use rqchart_core::topology::Topology;
 
 /// The key of the file in its ConfigMap.
 pub(crate) const FILE_NAME: &str = "cluster.env";
@@ -58,7 +58,8 @@ pub(crate) struct Recovery<'a> {
 
 impl<'a> ClusterEnv<'a> {
     pub(crate) fn from_topology(topology: &'a Topology) -> Self {
-        let Topology { cluster, voters, readers, recovery, .. } = topology;
+        let cluster = &topology.cluster;
+        let TopologyDetails { voters, readers, recovery, .. } = &**topology;
         Self {
             seeds: cluster.seeds,
             voters: cluster.voters,

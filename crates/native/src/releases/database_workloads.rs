@@ -1,9 +1,11 @@
 //! Recognizes the workloads of a database. The roles of all other objects follow from these.
 
 use rqchart_core::internal::ObjectRole;
+use rqchart_core::internal::plan::HasKind as _;
 
 use super::running::{is_database, scripts_of};
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt as _, PodView};
 
 pub(super) const COMPONENT: &str = "app.kubernetes.io/component";

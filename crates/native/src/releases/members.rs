@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use rqchart_core::plan::State;
+use rqchart_core::internal::plan::State;
 
 use super::rendered_release::RenderedRelease;
 use crate::Manifest;

@@ -1,6 +1,7 @@
 //! Which objects survive a tool that deletes what is no longer rendered.
 
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::parse_text;
 use crate::objects::views::ObjectExt as _;
 

@@ -17,6 +17,7 @@ use crate::objects::views::ObjectExt as _;
 use crate::objects::{Identity, hook, release_namespace, with_object};
 use built_in::Databases;
 pub(crate) use names::RenderedNames;
+use rqchart_core::internal::plan::HasKind as _;
 
 /// Some objects, each with its role. They can belong to several releases.
 #[derive(Debug, Default)]

@@ -1,10 +1,11 @@
 //! Releases that run in a cluster: which ones some objects belong to, and how kubectl reads all objects of one.
 
-use rqchart_core::kinds;
-use rqchart_core::plan::is_rqlite_image;
-use rqchart_core::topology::OPTIONAL_APIS;
+use rqchart_core::internal::kinds;
+use rqchart_core::internal::plan::is_rqlite_image;
+use rqchart_core::internal::topology::OPTIONAL_APIS;
 
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::release_namespace;
 use crate::objects::views::ObjectExt as _;
 
@@ -31,8 +32,8 @@ pub struct RunningRelease {
 ///   namespace: db
 ///   labels: {app.kubernetes.io/name: rqlite, app.kubernetes.io/instance: rqdb}
 /// ";
-/// let objects = rqchart::objects::parse_text("live.yaml", text).unwrap();
-/// let releases = rqchart::plan::running_releases(&objects);
+/// let objects = rqchart::internal::objects::parse_text("live.yaml", text).unwrap();
+/// let releases = rqchart::internal::plan::running_releases(&objects);
 /// assert_eq!((&*releases[0].name, releases[0].namespace.as_deref()), ("rqdb", Some("db")));
 /// ```
 pub fn running_releases(objects: &[Manifest]) -> Vec<RunningRelease> {

@@ -2,6 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
+use rqchart_core::internal::plan::HasKind as _;
 use serde_json::Value;
 
 use super::database_workloads::database_workload;

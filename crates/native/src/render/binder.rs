@@ -3,7 +3,7 @@
 //! Most StorageClasses bind a PVC only when a pod uses it, and Helm and Argo CD wait for that. The pod decides the volume's zone,
 //! and must pass the same policies as a backup. So it is made from the CronJob's pod, after the patches.
 
-use rqchart_core::topology::checksum;
+use rqchart_core::internal::topology::checksum;
 use rqchart_yaml::writer;
 use serde_json::{Value, json};
 
@@ -67,6 +67,7 @@ fn with_pod(mut job: Value, name: &str, mut pod: Value) -> Option<Value> {
 
 #[cfg(test)]
 mod tests {
+    use crate::objects::ManifestExt as _;
     use crate::plan::{PlanVerdict, Sources, plan};
     use crate::{Manifest, Target, render};
 

@@ -37,7 +37,7 @@ pub const KUSTOMIZATION: &str = "Kustomization";
 /// Returns the text of a [`KUSTOMIZATION`] that lists files and folders beside it, in the order of their names.
 ///
 /// ```
-/// let text = rqchart::bundle::kustomization(["templates/statefulset.yaml"]);
+/// let text = rqchart::internal::bundle::kustomization(["templates/statefulset.yaml"]);
 /// assert!(text.ends_with("\nkind: Kustomization\nresources:\n  - templates/statefulset.yaml\n"));
 /// ```
 pub fn kustomization<'a>(resources: impl IntoIterator<Item = &'a str>) -> String {
@@ -64,9 +64,9 @@ pub fn kustomization<'a>(resources: impl IntoIterator<Item = &'a str>) -> String
 ///
 /// ```
 /// let files = [("values.yaml", "replicas: 5\n")];
-/// let archive = rqchart::bundle::zip(&files);
+/// let archive = rqchart::internal::bundle::zip(&files);
 /// assert!(archive.starts_with(b"PK\x03\x04"));
-/// assert_eq!(archive, rqchart::bundle::zip(&files));
+/// assert_eq!(archive, rqchart::internal::bundle::zip(&files));
 /// ```
 #[cfg(feature = "package")]
 pub fn zip(files: &[(impl AsRef<str>, impl AsRef<[u8]>)]) -> Vec<u8> {

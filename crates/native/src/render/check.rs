@@ -30,7 +30,7 @@ use checker::{Checker, ObjectFinding};
 use outside::{ExternalNames, Outside};
 
 pub(crate) use application::application_findings;
-pub use finished::{Finished, check_files};
+pub use finished::{Finished, check_files, take_uploads};
 pub(crate) use finished::{MaskedFinding, check_objects};
 
 /// Checks the objects of a release. `topology` is what they were rendered from.

@@ -14,8 +14,8 @@ mod sets;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use rqchart_core::internal::topology::{self, HTTP_PORT, RAFT_PORT, Topology};
 use rqchart_core::settings::{AccessMode, Quantity};
-use rqchart_core::topology::{self, HTTP_PORT, RAFT_PORT, Topology};
 use serde::Serialize;
 
 use crate::Chart;

@@ -9,8 +9,8 @@ mod operations;
 
 use std::collections::HashMap;
 
-use rqchart_core::diagnostic::FindingExt as _;
-use rqchart_core::diagnostic::{Code, Correction, Finding, closest};
+use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::diagnostic::{Code, Correction, Finding, closest};
 use rqchart_core::settings::Patch;
 use rqchart_core::topology::Topology;
 use rqchart_yaml::writer;

@@ -19,8 +19,11 @@ impl fmt::Display for BucketObject {
 /// A StatefulSet whose leader overwrites one object with each upload.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Uploader {
+    /// The StatefulSet's name.
     pub name: String,
+    /// Its namespace.
     pub namespace: String,
+    /// The object that it overwrites.
     pub object: BucketObject,
     /// The time between two uploads, such as `15m`.
     pub interval: Option<String>,

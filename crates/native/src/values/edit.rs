@@ -29,7 +29,7 @@ mod outline;
 mod refusal;
 mod tree;
 
-use rqchart_core::diagnostic::{Code, dotted};
+use rqchart_core::internal::diagnostic::{Code, dotted};
 use serde_json::{Map, Value};
 
 use super::{Merged, file};
@@ -83,7 +83,7 @@ pub fn edit(text: &str, path: &str, value: Option<&Value>) -> Result<String, Ref
 /// # Example
 ///
 /// ```
-/// # use rqchart::values::edit_then;
+/// # use rqchart::internal::values::edit_then;
 /// # use serde_json::json;
 /// let values = edit_then("values.yaml", "replicas: 3\n", "/replicas", Some(&json!(5)), |_, merged| {
 ///     merged.values().clone()

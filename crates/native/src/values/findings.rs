@@ -1,6 +1,6 @@
 //! Findings of the readers, each with the span of text that it is about.
 
-use rqchart_core::diagnostic::{Code, Finding, MAX_FINDINGS};
+use rqchart_core::internal::diagnostic::{Code, Finding, MAX_FINDINGS};
 
 use super::node::MAX_NODES;
 use super::source::{Source, SourceSpan, locate};

@@ -4,11 +4,11 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::diagnostic::pointer;
 use rqchart_core::internal::CUSTOM;
-use rqchart_core::rqlited::Flag;
+use rqchart_core::internal::diagnostic::pointer;
+use rqchart_core::internal::rqlited::Flag;
+use rqchart_core::internal::topology::MEMBER_USER;
 use rqchart_core::settings::{Duration, Quantity};
-use rqchart_core::topology::MEMBER_USER;
 use serde_json::Value;
 
 /// What a value is, as the keys above it say.

@@ -1,6 +1,6 @@
 //! JSON text → values with their spans, for `--set-json`.
 
-use rqchart_core::diagnostic::{Code, Finding, pointer};
+use rqchart_core::internal::diagnostic::{Code, Finding, pointer};
 use serde::de::IgnoredAny;
 use serde_json::{Deserializer, Value};
 

@@ -4,6 +4,7 @@ use super::decode::decode;
 
 /// One source of values: a file, or a flag's argument.
 #[derive(Debug, Clone, Copy)]
+#[non_exhaustive]
 pub enum Layer<'a> {
     /// A values file.
     File {

@@ -3,7 +3,7 @@
 //! In: documents and assignments, the ones that win last. Out: one mapping in which every value knows its span and the
 //! spans of the values that it replaced.
 
-use rqchart_core::diagnostic::{Code, Finding, pointer};
+use rqchart_core::internal::diagnostic::{Code, Finding, pointer};
 use serde_json::Value;
 
 use super::findings::Collector;

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use rqchart_core::diagnostic::pointer_keys;
+use rqchart_core::internal::diagnostic::pointer_keys;
 use serde_json::Value;
 
 use super::source::SourceSpan;

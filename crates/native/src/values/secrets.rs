@@ -2,10 +2,10 @@
 
 use std::cell::LazyCell;
 
-use rqchart_core::diagnostic::pointer;
 use rqchart_core::internal::CHART_KEY;
-use rqchart_core::rules::is_secret_option;
-use rqchart_core::schema::{Reference, Setting};
+use rqchart_core::internal::diagnostic::pointer;
+use rqchart_core::internal::rules::is_secret_option;
+use rqchart_core::internal::schema::{Reference, Setting};
 use serde_json::{Map, Value, json};
 
 use super::Layer;

@@ -3,7 +3,7 @@
 //! It is Helm's (package `pkg/strvals`), but text that Helm silently drops is an error here: an empty name, an index
 //! without a value, a backslash at the end, text between two assignments.
 
-use rqchart_core::diagnostic::{Code, Finding, pointer};
+use rqchart_core::internal::diagnostic::{Code, Finding, pointer};
 use serde_json::Value;
 
 use super::cursor::Cursor;

@@ -17,7 +17,7 @@ use super::text::abridge;
 /// # Example
 ///
 /// ```
-/// # use rqchart::values::set_file_paths;
+/// # use rqchart::internal::values::set_file_paths;
 /// assert_eq!(set_file_paths("tls.ca=ca.pem,scripts={a.sh,b.sh}"), ["ca.pem", "a.sh", "b.sh"]);
 /// ```
 pub fn set_file_paths(argument: &str) -> Vec<String> {

@@ -2,9 +2,10 @@
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use rqchart_core::diagnostic::pointer;
+use rqchart_core::internal::diagnostic::pointer;
 use serde_json::{Map, Value, json};
 
+use super::set_file::set_file_paths;
 use super::*;
 
 fn file(text: &[u8]) -> Layer<'_> {

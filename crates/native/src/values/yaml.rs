@@ -11,7 +11,7 @@ pub(super) mod tag;
 
 use std::collections::BTreeMap;
 
-use rqchart_core::diagnostic::{Code, Finding, pointer};
+use rqchart_core::internal::diagnostic::{Code, Finding, pointer};
 use rqchart_yaml::scanner;
 use saphyr_parser::{Event, ScalarStyle, Span, Tag};
 use serde_json::Value;

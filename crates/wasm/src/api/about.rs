@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use rqchart::chart::examples;
+use rqchart::internal::chart::examples;
 use rqchart::values;
 use rqchart_core::diagnostic::Code;
-use rqchart_core::features::{FEATURES, Feature};
 use rqchart_core::internal::BACKUP_TOLERANCE;
-use rqchart_core::schema::{self, GROUPS, Reference};
+use rqchart_core::internal::features::{FEATURES, Feature};
+use rqchart_core::internal::schema::{self, GROUPS, Reference};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
@@ -70,7 +70,7 @@ pub(super) fn about() -> About {
     About {
         version: env!("CARGO_PKG_VERSION"),
         chart: &chart().name,
-        archive: rqchart::archive::file_name(&rqchart::Chart::embedded()),
+        archive: rqchart::internal::chart::archive::file_name(&rqchart::Chart::embedded()),
         rqlite: &chart().app_version,
         schema: schema::document(),
         defaults: Reference::built_in().defaults(),

@@ -2,7 +2,8 @@
 //!
 //! These functions check nothing, because the page has rendered the values before.
 
-use rqchart::{Chart, archive, bundle};
+use rqchart::Chart;
+use rqchart::internal::{bundle, chart::archive};
 use schemars::JsonSchema;
 use serde::Deserialize;
 

@@ -1,8 +1,8 @@
 //! Edits of the text, and the effects of settings: the lines that come from each, and the difference between two texts.
 
-use rqchart::diff::Difference;
-use rqchart::origins::Origins;
-use rqchart::{diff, input, origins, values};
+use rqchart::internal::diff::Difference;
+use rqchart::internal::diff::origins::Origins;
+use rqchart::internal::{diff, diff::origins, input, values};
 use rqchart_core::diagnostic::Finding;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use rqchart::internal::{KeyComments, key_comments};
-use rqchart::{Renderer, archive, input, link};
+use rqchart::Renderer;
+use rqchart::internal::chart::ChartExt as _;
+use rqchart::internal::{KeyComments, chart::archive, input, key_comments, link};
 use rqchart_core::internal::CUSTOM;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

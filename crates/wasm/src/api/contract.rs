@@ -75,11 +75,11 @@ impl Types {
         let about = "Returns the line of a setting in a text. Null if it is not there.";
         self.json::<LocateRequest, Option<usize>>("locate", about);
         let about = "Returns the settings that write each line of the manifests. Null if the values are invalid.";
-        self.json::<Input, Option<rqchart::origins::Origins>>("origins", about);
+        self.json::<Input, Option<rqchart::internal::diff::origins::Origins>>("origins", about);
         let about = "Compares two texts of values. Null if one of them is invalid.";
-        self.json::<DiffRequest, Option<rqchart::diff::Difference>>("diff", about);
+        self.json::<DiffRequest, Option<rqchart::internal::diff::Difference>>("diff", about);
         let about = "Returns a link that contains the release and its values, without secrets.";
-        self.json::<ShareRequest, rqchart::link::Shared>("share", about);
+        self.json::<ShareRequest, rqchart::internal::link::Shared>("share", about);
         self.json::<ShareRequest, Offer>("offer", "Returns a link, and the texts that the user can choose for it.");
         self.json::<TrialRequest, Trial>("trial", "Renders values that the page only tries.");
         self.json::<OpenRequest, Opened>("open", "Reads a link.");

@@ -1,10 +1,11 @@
 //! Imported text: which chart its values are for, and the conversion of those of the official Helm chart.
 
-use rqchart::import::helm::{self, PodPasswords};
+use rqchart::internal::import::helm::{self, PodPasswords};
+use rqchart::internal::{input, objects};
 use rqchart::values::{self, Merged};
-use rqchart::{input, objects};
 use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::internal::CHART_KEY;
+use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::schema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

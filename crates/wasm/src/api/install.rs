@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use rqchart::connect::{self, Application, Route, Snippet};
+use rqchart::Manifest;
+use rqchart::internal::connect::{self, Application, Route, Snippet};
 use rqchart::internal::parts::{Hook, take_hooks};
-use rqchart::requirements::{self, Requirement};
-use rqchart::{Manifest, users};
+use rqchart::internal::requirements::{self, Requirement};
+use rqchart::internal::users;
 use rqchart_core::settings::{Auth, Password, Permission, User, Username};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -153,7 +154,7 @@ impl UsersRequest {
     fn users(&self) -> Result<Vec<User>, &'static str> {
         let user = |name: &str, password: &str, permissions: &[Permission]| -> Result<User, &'static str> {
             let username = Username::new(name).ok_or("a user name has no spaces and no colon")?;
-            Ok(User { username, password: read_password(password)?, permissions: permissions.to_vec() })
+            Ok(User::new(username, read_password(password)?, permissions.to_vec()))
         };
         let Some(admin_password) = &self.admin_password else {
             return Ok(vec![user(&self.username, &self.password, &[Permission::All])?]);
@@ -183,16 +184,14 @@ pub(super) fn secrets(request: &SecretsRequest) -> Result<String, String> {
         secrets.iter().map(|(name, texts)| users::opaque_secret(name, Some(namespace), &json!(texts))).collect();
     if let Some(request @ UsersRequest { secret, others, address, .. }) = users {
         let [probe, member, backup] = pod_passwords(others)?;
-        let auth = Auth {
-            probe_password: Some(probe),
-            member_password: Some(member),
-            backup_password: Some(backup),
-            users: request.users()?,
-            ..Auth::default()
-        };
+        let mut auth = Auth::default();
+        auth.probe_password = Some(probe);
+        auth.member_password = Some(member);
+        auth.backup_password = Some(backup);
+        auth.users = request.users()?;
         let mut secret = users::secret(secret, Some(namespace), &auth);
         users::add_client_keys(&mut secret, &auth, address.as_deref());
         all.push(secret);
     }
-    Ok(all.iter().map(|secret| format!("---\n{}", rqchart::yaml_document(secret))).collect())
+    Ok(all.iter().map(|secret| format!("---\n{}", rqchart::internal::yaml_document(secret))).collect())
 }

@@ -1,6 +1,6 @@
 //! Links that contain a release, its values and a scenario.
 
-use rqchart::link::{self, OwnText, Shared, Sharing, State};
+use rqchart::internal::link::{self, OwnText, Shared, Sharing, State};
 use rqchart_core::diagnostic::Finding;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -106,5 +106,5 @@ pub(super) fn attach(request: &AttachRequest) -> Link {
 /// Returns the scenario of a link, which `play` checks. Null if the link has none.
 pub(super) fn attached(request: &Link) -> Result<Option<String>, String> {
     let scenario = link::scenario(&request.link).map_err(|finding| finding.message)?;
-    Ok(scenario.as_ref().map(rqchart::yaml_document))
+    Ok(scenario.as_ref().map(rqchart::internal::yaml_document))
 }

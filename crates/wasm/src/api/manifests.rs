@@ -1,6 +1,6 @@
 //! The manifests as files to download, with the same text as the CLI prints.
 
-use rqchart::bundle;
+use rqchart::internal::bundle;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,9 @@
 //! Plans for changes of manifests, and the running release that they are for.
 
-use rqchart::{Manifest, import, objects, plan};
+use rqchart::Manifest;
+use rqchart::internal::{import, objects, plan};
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::plan::{ConsequenceKind, GitOps, Plan, Source, Sources};
+use rqchart_core::internal::plan::{ConsequenceKind, GitOps, Plan, Source, Sources};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -1,16 +1,17 @@
 //! The preview: findings, manifests and picture of a text of values.
 
+use rqchart::internal::input;
 use rqchart::internal::parts::Parts;
 use rqchart::internal::views::PodView;
 use rqchart::values::{Layer, Merged};
-use rqchart::{Document, Manifest, Operation, Rendered, Renderer, input};
-use rqchart_core::diagnostic::FindingExt as _;
+use rqchart::{Document, Manifest, Operation, Rendered, Renderer};
 use rqchart_core::diagnostic::{self, Code, Correction, Finding, Severity};
-use rqchart_core::features::{self, Line};
 use rqchart_core::internal::CUSTOM;
+use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::features::{self, Line};
+use rqchart_core::internal::rules::elsewhere::INVALID_IMAGE;
+use rqchart_core::internal::rules::{exposes_database, is_entrance};
 use rqchart_core::picture::Picture;
-use rqchart_core::rules::elsewhere::INVALID_IMAGE;
-use rqchart_core::rules::{exposes_database, is_entrance};
 use rqchart_core::summary::Summary;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -205,7 +206,7 @@ fn entrances(rendered: &Rendered, objects: Vec<Manifest>) -> Vec<Entrance> {
 pub(super) fn lint(Input { release, text }: &Input) -> Result<Linted, String> {
     let known = render(release, text)?.findings;
     let linted = run(release, text, Operation::Lint)?;
-    let objects = rqchart::objects::parse(&linted.documents).unwrap_or_default();
+    let objects = rqchart::internal::objects::parse(&linted.documents).unwrap_or_default();
     let workloads = workloads(&objects);
     let entrances = entrances(&linted, objects);
     let Rendered { findings, notes, .. } = linted;

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use rqchart::{Target, link};
-use rqchart_core::schema::Reference;
+use rqchart::Target;
+use rqchart::internal::link;
+use rqchart_core::internal::schema::Reference;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;

@@ -2,8 +2,9 @@
 //!
 //! The page passes the cluster as a [`Simulator`], not as values: it plays a scenario again only if the simulator has changed.
 
-use rqchart::{input, values};
-use rqchart_core::simulate::{self, Scenario, Score, Simulator, Trace};
+use rqchart::internal::input;
+use rqchart::values;
+use rqchart_core::internal::simulate::{self, Scenario, Score, Simulator, Trace};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -44,7 +45,7 @@ fn offered(simulator: &Simulator) -> impl Iterator<Item = Scenario> {
 
 pub(super) fn scenarios(request: &ScenariosRequest) -> Vec<Offered> {
     let describe = |scenario: Scenario| Offered {
-        text: rqchart::yaml_document(&json!(scenario)),
+        text: rqchart::internal::yaml_document(&json!(scenario)),
         name: scenario.name,
         about: scenario.about,
     };

@@ -1,8 +1,8 @@
 //! How large the database may grow, and the sizes that a database needs. All factors are those of `rqchart_core::capacity`.
 
-use rqchart_core::capacity::{self, Limit, Resource, WARNING_PERCENT, size_text};
+use rqchart_core::internal::capacity::{self, Limit, Resource, WARNING_PERCENT, size_text};
+use rqchart_core::internal::schema::PartlyValid;
 use rqchart_core::internal::{GROWTH, volume_parts};
-use rqchart_core::schema::PartlyValid;
 use rqchart_core::topology::Topology;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

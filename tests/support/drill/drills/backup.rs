@@ -6,7 +6,8 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use rqchart::{objects, plan};
+use rqchart::internal::objects;
+use rqchart::plan;
 use rqchart_core::plan::Sources;
 use serde_json::{Value, json};
 

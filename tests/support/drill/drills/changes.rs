@@ -4,8 +4,9 @@
 
 use std::time::Duration;
 
+use rqchart::Manifest;
+use rqchart::internal::objects;
 use rqchart::plan::plan;
-use rqchart::{Manifest, objects};
 use rqchart_core::plan::{PlanVerdict, Sources};
 use serde_json::{Value, json};
 

@@ -1,6 +1,6 @@
 //! Compares the values of a run with those of the last revision, and warns of those that it would drop by accident.
 
-use rqchart::chart::examples;
+use rqchart::internal::chart::examples;
 use rqchart::values;
 use rqchart_live::{Cluster, RevisionStatus};
 use serde_json::Value;

@@ -4,8 +4,10 @@
 
 use std::collections::BTreeSet;
 
-use rqchart::{Chart, archive, values, yaml_document};
-use rqchart_core::diagnostic::{dotted, pointer};
+use rqchart::internal::chart::ChartExt as _;
+use rqchart::internal::{chart::archive, yaml_document};
+use rqchart::{Chart, values};
+use rqchart_core::internal::diagnostic::{dotted, pointer};
 use serde_json::{Map, Value};
 
 use super::merge;
@@ -117,7 +119,7 @@ impl Extension {
     fn add_values(&mut self, copy: &Chart, base: &Chart) -> Result<(), Failure> {
         let read = |chart: &Chart| {
             let merged = values::file("values.yaml", chart.file("values.yaml").unwrap_or_default().as_bytes());
-            if rqchart::input::has_error(merged.findings()) {
+            if rqchart::internal::input::has_error(merged.findings()) {
                 return Err(Failure::new("the copy's values.yaml can't be read: `rqchart lint --chart COPY` says why"));
             }
             Ok(merged.into_values())

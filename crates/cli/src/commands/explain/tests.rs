@@ -1,7 +1,7 @@
-use rqchart_core::ids::IdKind;
-use rqchart_core::rules;
-use rqchart_core::schema::Reference;
-use rqchart_core::search::{self, Topic};
+use rqchart_core::internal::ids::IdKind;
+use rqchart_core::internal::rules;
+use rqchart_core::internal::schema::Reference;
+use rqchart_core::internal::search::{self, Topic};
 
 use super::find_ids;
 use crate::ids::{SAME_STATE, all};

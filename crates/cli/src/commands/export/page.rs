@@ -7,8 +7,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use rqchart::chart::ChartReference;
-use rqchart::{Chart, archive, link};
+use rqchart::Chart;
+use rqchart::internal::chart::ChartReference;
+use rqchart::internal::{chart::archive, link};
 
 use crate::commands::package;
 use crate::failure::Failure;

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use rqchart::Target;
 use rqchart::check::{Finished, check_files};
-use rqchart::internal::pruning_notes;
-use rqchart::uploads::Destinations;
-use rqchart::{Target, objects};
+use rqchart::internal::uploads::Destinations;
+use rqchart::internal::{objects, pruning_notes};
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::plan::quoted;
-use rqchart_core::rules::elsewhere::{UNREAD_CHART, UNREAD_VALUES};
+use rqchart_core::internal::plan::quoted;
+use rqchart_core::internal::rules::elsewhere::{UNREAD_CHART, UNREAD_VALUES};
 
 use super::LintArgs;
 use crate::failure::Failure;
@@ -44,7 +44,7 @@ pub(super) fn check(
                 let texts: Vec<_> = files.iter().map(|(name, text)| (display_name(name), text.as_str())).collect();
                 let mut finished = check_files(&texts, &api_versions);
                 let mut findings = std::mem::take(&mut finished.findings);
-                let mut uploads = std::mem::take(&mut finished.uploads);
+                let mut uploads = rqchart::internal::check::take_uploads(&mut finished);
                 if finished.clusters > 0 {
                     let clusters = ClusterObjects::render(files, releases.charts(), &args.place)?;
                     uploads.extend(clusters.uploads());

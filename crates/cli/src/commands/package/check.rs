@@ -1,9 +1,11 @@
 //! Checks a chart before it is packed.
 
-use rqchart::chart::NamedChart;
-use rqchart::{Chart, Finding, Input, Operation, Rendered, Target, input, values};
-use rqchart_core::diagnostic::{Code, Severity, is_within};
-use rqchart_core::rules::elsewhere::CHART_REFERENCE;
+use rqchart::internal::RendererExt as _;
+use rqchart::internal::chart::NamedChart;
+use rqchart::internal::input;
+use rqchart::{Chart, Finding, Input, Operation, Rendered, Target, values};
+use rqchart_core::internal::diagnostic::{Code, Severity, is_within};
+use rqchart_core::internal::rules::elsewhere::CHART_REFERENCE;
 use rqchart_core::schema;
 
 use crate::failure::Failure;

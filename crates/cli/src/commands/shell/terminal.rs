@@ -1,6 +1,6 @@
 //! The shell for a person: collects lines up to a semicolon, and a transaction up to its end.
 
-use rqchart_core::sql;
+use rqchart_core::internal::sql;
 use rqchart_live::{PodEndpoint, SqlConsole, SqlInput};
 
 use super::editor::{Editor, Typed};

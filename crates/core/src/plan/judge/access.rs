@@ -2,6 +2,7 @@
 
 use serde_json::{Map, json};
 
+use crate::plan::ObjectChangeExt as _;
 use crate::plan::draft::{Draft, Method, Phase};
 use crate::plan::model::action::{Action, Condition};
 use crate::plan::model::change::{Fate, ObjectChange};

@@ -117,8 +117,10 @@ fn upgrade_others(draft: &mut Draft<'_>, actions: Vec<Action>) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::plan::FieldChangeExt as _;
+    use crate::plan::ObjectChangeExt as _;
     use crate::plan::model::field::{ChangedField, PodField};
-    use crate::plan::{Context, Fate, FieldChange, ObjectChange, Source, Sources, State, plan};
+    use crate::plan::{Context, Fate, FieldChange, ObjectChange, ObjectRef, Source, Sources, State, plan};
 
     #[test]
     fn a_major_upgrade_raises_the_grace_as_the_old_update_strategy_needs() {
@@ -134,7 +136,9 @@ mod tests {
                 State { sets: vec![Set { strategy, version, image: tag.to_owned(), ..set.clone() }] }
             };
             let field = FieldChange::new(ChangedField::Pod(PodField::Other), "spec.template.x", None, None);
-            let set = ObjectChange::new("StatefulSet", Some("default"), "rqdb", Fate::Changed).with(field);
+            let mut set =
+                ObjectChange::new(ObjectRef::new("StatefulSet", Some("default"), "rqdb"), None, Fate::Changed);
+            set.fields.push(field);
             let source = Source::Rendered("render".to_owned());
             let sources = Sources { old: source.clone(), new: source };
             let plan = plan(&state(old, "9.4.5"), &state(new, "10.2.7"), vec![set], &sources, &Context::default());

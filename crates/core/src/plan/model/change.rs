@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::field::ChangedField;
-use super::identity::GroupKind;
+use super::identity::{GroupKind, HasKind};
 use super::role::ObjectRole;
 use super::target::ObjectRef;
 
@@ -49,11 +49,10 @@ pub struct ObjectChange {
     pub stopped_at: Option<String>,
     /// What the change breaks, as far as the whole objects are needed to see it.
     #[serde(skip)]
-    pub hazards: Vec<Hazard>,
+    pub(crate) hazards: Vec<Hazard>,
     /// What the object is for.
-    #[doc(hidden)] // for rqchart and rqchart-live
     #[serde(skip)]
-    pub role: Option<ObjectRole>,
+    pub(crate) role: Option<ObjectRole>,
 }
 
 /// A way in which a change that Kubernetes accepts harms a running cluster.
@@ -111,97 +110,29 @@ pub struct FieldChange {
     #[serde(skip)]
     pub masked: Option<[Option<String>; 2]>,
     /// For a field of a claim template: whether the existing PVCs have the new value already, so that none must be replaced.
-    #[doc(hidden)] // for rqchart
     #[serde(skip)]
-    pub fits_claims: bool,
+    pub(crate) fits_claims: bool,
     /// If only some of them have it: the ordinals of their pods.
-    #[doc(hidden)] // for rqchart
     #[serde(skip)]
-    pub fitting_pods: Vec<u32>,
+    pub(crate) fitting_pods: Vec<u32>,
     #[serde(skip)]
     field: ChangedField,
 }
 
 impl ObjectChange {
-    /// Creates a change without fields.
-    pub fn new(kind: &str, namespace: Option<&str>, name: &str, change: Fate) -> Self {
-        Self {
-            kind: kind.to_owned(),
-            group: None,
-            namespace: namespace.map(str::to_owned),
-            name: name.to_owned(),
-            change,
-            fields: Vec::new(),
-            stopped_at: None,
-            hazards: Vec::new(),
-            role: None,
-        }
-    }
-
-    /// Adds a field.
-    #[must_use]
-    pub fn with(mut self, field: FieldChange) -> Self {
-        self.fields.push(field);
-        self
-    }
-
     /// Returns the kind and the name: `Service/rqdb`.
     pub fn reference(&self) -> String {
         format!("{}/{}", self.group_kind(), self.name)
     }
 
-    /// Whether the object belongs to the application.
-    #[doc(hidden)] // for rqchart and rqchart-live
-    pub fn is_application(&self) -> bool {
-        self.role.is_some_and(ObjectRole::is_application)
-    }
-
     /// Returns the object that it is about.
-    #[doc(hidden)] // for rqchart-live
     pub fn object(&self) -> ObjectRef {
         ObjectRef { group: self.group.clone(), ..ObjectRef::new(&self.kind, self.namespace.as_deref(), &self.name) }
     }
 
-    /// Returns the object's kind with its group.
-    #[doc(hidden)] // for rqchart and rqchart-live
-    pub fn group_kind(&self) -> GroupKind<'_> {
-        GroupKind { group: self.group.as_deref(), name: &self.kind }
-    }
-
-    /// See [`GroupKind::known`].
-    #[doc(hidden)] // for rqchart and rqchart-live
-    pub fn known_kind(&self) -> &str {
-        self.group_kind().known()
-    }
-
-    /// Whether the object has a kind that rqchart knows.
-    #[doc(hidden)] // for rqchart and rqchart-live
+    /// Whether it has this kind, and isn't a custom resource with the same name, as Knative's `Service` is.
     pub fn is_kind(&self, kind: &str) -> bool {
         self.known_kind() == kind
-    }
-
-    /// Returns what each of its [`fields`](Self::fields) is.
-    #[doc(hidden)] // for rqchart and rqchart-live
-    pub fn changed_fields(&self) -> impl Iterator<Item = ChangedField> {
-        self.fields.iter().map(FieldChange::field)
-    }
-
-    /// Whether a field changes that passes a test.
-    #[doc(hidden)] // for rqchart and rqchart-live
-    pub fn touches(&self, test: impl Fn(&ChangedField) -> bool) -> bool {
-        self.changed_fields().any(|field| test(&field))
-    }
-
-    /// Whether all fields that change pass a test.
-    #[doc(hidden)] // for rqchart and rqchart-live
-    pub fn touches_only(&self, test: impl Fn(&ChangedField) -> bool) -> bool {
-        self.changed_fields().all(|field| test(&field))
-    }
-
-    /// Whether the number of pods is all that changes.
-    #[doc(hidden)] // for rqchart-live
-    pub fn is_only_scaled(&self) -> bool {
-        matches!(&self.fields[..], [change] if matches!(change.field(), ChangedField::Replicas { .. }))
     }
 
     /// The fields that Kubernetes refuses to change.
@@ -225,9 +156,67 @@ impl ObjectChange {
     }
 }
 
-impl FieldChange {
+/// The methods of [`ObjectChange`] for rqchart's own crates.
+#[easy_ext::ext(ObjectChangeExt)]
+pub impl ObjectChange {
+    /// Whether the object belongs to the application.
+    fn is_application(&self) -> bool {
+        self.role.is_some_and(ObjectRole::is_application)
+    }
+
+    /// Returns what each of its [`fields`](Self::fields) is.
+    fn changed_fields(&self) -> impl Iterator<Item = ChangedField> {
+        self.fields.iter().map(FieldChange::field)
+    }
+
+    /// Whether a field changes that passes a test.
+    fn touches(&self, test: impl Fn(&ChangedField) -> bool) -> bool {
+        self.changed_fields().any(|field| test(&field))
+    }
+
+    /// Whether all fields that change pass a test.
+    fn touches_only(&self, test: impl Fn(&ChangedField) -> bool) -> bool {
+        self.changed_fields().all(|field| test(&field))
+    }
+
+    /// Whether the number of pods is all that changes.
+    fn is_only_scaled(&self) -> bool {
+        matches!(&self.fields[..], [change] if matches!(change.field(), ChangedField::Replicas { .. }))
+    }
+
+    /// Creates a change without fields.
+    fn new(object: ObjectRef, role: Option<ObjectRole>, change: Fate) -> Self {
+        let ObjectRef { kind, group, namespace, name } = object;
+        Self { kind, group, namespace, name, change, fields: Vec::new(), stopped_at: None, hazards: Vec::new(), role }
+    }
+
+    /// Returns what the object is for.
+    fn role(&self) -> Option<ObjectRole> {
+        self.role
+    }
+
+    /// Returns what the change breaks.
+    fn hazards(&self) -> &[Hazard] {
+        &self.hazards
+    }
+
+    /// Adds to what the change breaks.
+    fn add_hazards(&mut self, hazards: impl IntoIterator<Item = Hazard>) {
+        self.hazards.extend(hazards);
+    }
+}
+
+impl HasKind for ObjectChange {
+    fn group_kind(&self) -> GroupKind<'_> {
+        GroupKind { group: self.group.as_deref(), name: &self.kind }
+    }
+}
+
+/// The methods of [`FieldChange`] for rqchart's own crates.
+#[easy_ext::ext(FieldChangeExt)]
+pub impl FieldChange {
     /// Creates a change that Kubernetes accepts.
-    pub fn new(field: ChangedField, path: &str, from: Option<&str>, to: Option<&str>) -> Self {
+    fn new(field: ChangedField, path: &str, from: Option<&str>, to: Option<&str>) -> Self {
         Self {
             path: path.to_owned(),
             from: from.map(str::to_owned),
@@ -241,15 +230,19 @@ impl FieldChange {
     }
 
     /// Marks the change as refused by Kubernetes.
-    #[must_use]
-    pub fn refused(mut self) -> Self {
+    fn refused(mut self) -> Self {
         self.refused = true;
         self
     }
 
     /// Returns what the field is.
-    #[doc(hidden)] // for rqchart and rqchart-live
-    pub fn field(&self) -> ChangedField {
+    fn field(&self) -> ChangedField {
         self.field.clone()
+    }
+
+    /// Says which existing PVCs have the new value of a claim template: the ordinals of their pods, and whether that is all.
+    fn set_fitting(&mut self, pods: Vec<u32>, are_all: bool) {
+        self.fitting_pods = pods;
+        self.fits_claims = are_all;
     }
 }

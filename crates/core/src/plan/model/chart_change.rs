@@ -5,6 +5,9 @@ use std::fmt;
 use schemars::JsonSchema;
 use serde::Serialize;
 
+/// How a plan names the chart that rqchart contains.
+pub const BUILT_IN_CHART: &str = "the built-in chart";
+
 /// A change of a release's chart. If both sides have the same name and version, the content differs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[non_exhaustive]
@@ -16,12 +19,7 @@ pub struct ChartChange {
 }
 
 impl ChartChange {
-    /// How a plan names the chart that rqchart contains.
-    #[doc(hidden)] // for the other crates
-    pub const BUILT_IN: &str = "the built-in chart";
-
     /// Describes a change between two charts that differ.
-    #[doc(hidden)] // for the other crates
     pub fn new(from: Option<String>, to: String) -> Self {
         Self { from, to }
     }

@@ -27,16 +27,12 @@ pub struct Context {
     /// If only the PVCs of the old release are left: its settings, as text for messages.
     pub earlier_settings: Option<String>,
     /// The names of the old StatefulSets that belong to the release's application.
-    #[doc(hidden)] // for rqchart
     pub application_sets: BTreeSet<String>,
     /// The names of the old StatefulSets whose rqlited is known to load no extensions of SQLite.
-    #[doc(hidden)] // for rqchart
     pub sets_without_extensions: BTreeSet<String>,
     /// The lowest memory limit of the new rqlite containers, in bytes.
-    #[doc(hidden)] // for rqchart
     pub memory_limit: Option<u64>,
     /// Whether the plan is the second part of a change, with only the objects that wait for the database and the hooks.
-    #[doc(hidden)] // for rqchart
     pub is_application: bool,
 }
 
@@ -123,7 +119,6 @@ pub enum Remedy {
 
 impl Remedy {
     /// Asks a person whether a consequence for an object is intended.
-    #[doc(hidden)] // for rqchart
     pub fn confirm_intent(object: &str, message: &str) -> Self {
         Self::Confirm(intent_question(object, message))
     }

@@ -8,7 +8,7 @@ use crate::topology::OPTIONAL_APIS;
 /// The kind of an object with its API group, in any version.
 #[derive(Debug, Clone, Copy)]
 pub struct GroupKind<'a> {
-    /// Only a custom resource has one. Revisions and journals of earlier versions have none.
+    /// Only a custom resource has one. A stored reference may lack it.
     pub group: Option<&'a str>,
     /// The name of the kind.
     pub name: &'a str,
@@ -38,6 +38,17 @@ impl<'a> GroupKind<'a> {
     pub fn resource(self) -> String {
         let name = self.name.to_lowercase();
         self.group.map_or_else(|| name.clone(), |group| format!("{name}.{group}"))
+    }
+}
+
+/// An object, or something that names one.
+pub trait HasKind {
+    /// Returns the object's kind with its API group.
+    fn group_kind(&self) -> GroupKind<'_>;
+
+    /// Returns the kind, or an empty text if that only shares its name with one that rqchart knows. Rules ask this, and not `kind`.
+    fn known_kind(&self) -> &str {
+        self.group_kind().known()
     }
 }
 

@@ -119,7 +119,6 @@ pub struct Claim {
 pub(crate) const DATABASE: &str = "data";
 
 /// Returns whether the name of an image is `rqlite`, in any registry.
-#[doc(hidden)] // for the crate `rqchart`
 pub fn is_rqlite_image(image: &str) -> bool {
     let reference = image.split('@').next().unwrap_or_default();
     reference.rsplit('/').next().and_then(|name| name.split(':').next()) == Some("rqlite")

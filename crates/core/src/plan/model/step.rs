@@ -20,7 +20,7 @@ pub struct Step {
 }
 
 impl Step {
-    /// Creates a step without commands. [`Self::use_context`] writes them.
+    /// Creates a step without commands. `use_context` writes them.
     pub(crate) fn new(text: String, actions: Vec<Action>) -> Self {
         Self { text, commands: Vec::new(), actions }
     }

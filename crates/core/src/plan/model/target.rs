@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::identity::GroupKind;
+use super::identity::{GroupKind, HasKind};
 use super::source::Source;
 
 /// An object in the cluster. A reference without a group equals one with a group, unless that makes it another kind than Kubernetes' own.
@@ -28,20 +28,7 @@ impl ObjectRef {
         Self { kind: kind.to_owned(), group: None, namespace: namespace.map(str::to_owned), name: name.to_owned() }
     }
 
-    /// Returns its kind with its group.
-    #[doc(hidden)] // for rqchart and rqchart-live
-    pub fn group_kind(&self) -> GroupKind<'_> {
-        GroupKind { group: self.group.as_deref(), name: &self.kind }
-    }
-
-    /// See [`GroupKind::known`].
-    #[doc(hidden)] // for rqchart and rqchart-live
-    pub fn known_kind(&self) -> &str {
-        self.group_kind().known()
-    }
-
-    /// Whether it has a kind that rqchart knows.
-    #[doc(hidden)] // for rqchart and rqchart-live
+    /// Whether it has this kind, and isn't a custom resource with the same name, as Knative's `Service` is.
     pub fn is_kind(&self, kind: &str) -> bool {
         self.known_kind() == kind
     }
@@ -49,6 +36,12 @@ impl ObjectRef {
     /// Another object in the same namespace.
     pub(crate) fn neighbor(&self, kind: &str, name: String) -> Self {
         Self { kind: kind.to_owned(), group: None, namespace: self.namespace.clone(), name }
+    }
+}
+
+impl HasKind for ObjectRef {
+    fn group_kind(&self) -> GroupKind<'_> {
+        GroupKind { group: self.group.as_deref(), name: &self.kind }
     }
 }
 

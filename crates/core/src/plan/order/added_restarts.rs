@@ -1,12 +1,14 @@
 //! Restarts that no difference of the manifests asks for. Only `rqchart-live` can see their cause, inside the pods.
 
+use crate::plan::StepExt as _;
 use crate::plan::{Consequence, ConsequenceKind, KubeContext, Plan, Restart, Set, Step};
 use crate::quorum::tolerated_losses;
 
-impl Plan {
+/// Adds restarts to a finished plan.
+#[easy_ext::ext(AddRestarts)]
+pub impl Plan {
     /// Adds last steps that restart some pods one after the other. `reason` follows "because".
-    #[doc(hidden)] // for rqchart-live
-    pub fn add_restarts(&mut self, set: &Set, ordinals: &[u32], reason: &str) {
+    fn add_restarts(&mut self, set: &Set, ordinals: &[u32], reason: &str) {
         let pods: Vec<_> = ordinals.iter().map(|ordinal| set.pod(*ordinal)).collect();
         let (id, writes) = match (ordinals.iter().any(|ordinal| set.votes(*ordinal)), tolerated_losses(set.voting())) {
             (false, _) => (ConsequenceKind::RollingRestart, ""),

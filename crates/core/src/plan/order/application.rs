@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use super::late_deletions;
+use crate::plan::StepExt as _;
 use crate::plan::model::role::ObjectRole;
 use crate::plan::{
     Action, Concern, Condition, Consequence, ConsequenceKind, Fate, KubeContext, ObjectRef, Plan, Set, Step,
@@ -235,19 +236,21 @@ pub(super) fn step(text: String, action: Action) -> Step {
     step
 }
 
-impl Step {
+/// Creates the step that waits for an application.
+#[easy_ext::ext(WaitForWorkloads)]
+pub impl Step {
     /// Creates a step that waits for workloads of the application.
-    #[doc(hidden)] // for rqchart-live
-    pub fn wait_for_workloads(workloads: Vec<ObjectRef>) -> Self {
+    fn wait_for_workloads(workloads: Vec<ObjectRef>) -> Self {
         let names: Vec<_> = workloads.iter().map(ToString::to_string).collect();
         step(format!("Wait for {}", names.join(", ")), Condition::WorkloadsReady { workloads }.wait())
     }
 }
 
-impl Plan {
+/// Takes objects out of a finished plan.
+#[easy_ext::ext(LeaveOut)]
+pub impl Plan {
     /// Keeps the steps that apply manifests from some objects.
-    #[doc(hidden)] // for rqchart
-    pub fn leave_out(&mut self, objects: &[ObjectRef]) {
+    fn leave_out(&mut self, objects: &[ObjectRef]) {
         for step in &mut self.steps {
             for action in &mut step.actions {
                 if let Action::Apply { except, .. } = action {

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use super::{Shell, quoted};
+use crate::plan::HasKind as _;
 use crate::plan::model::target::{ObjectRef, Pods};
 
 pub(super) const READY: &str = "--for=condition=Ready";

@@ -3,7 +3,7 @@
 /// Quotes a word for a POSIX shell if it needs that. Names come from manifests, which may contain anything.
 ///
 /// ```
-/// # use rqchart_core::plan::quoted;
+/// # use rqchart_core::internal::plan::quoted;
 /// assert_eq!(quoted("new.yaml"), "new.yaml");
 /// assert_eq!(quoted("a b; c"), "'a b; c'");
 /// assert_eq!(quoted("it's"), r"'it'\''s'");

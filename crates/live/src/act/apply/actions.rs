@@ -13,10 +13,11 @@ use k8s_openapi::Resource;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Service;
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
+use rqchart::internal::plan::inventory::api_version;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::plan::inventory::api_version;
-use rqchart_core::internal::GroupKind;
-use rqchart_core::kinds;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::{GroupKind, kinds};
 use rqchart_core::plan::{Action, Condition, ObjectRef, Pods};
 use serde_json::Value;
 
@@ -137,7 +138,7 @@ impl Run<'_> {
     async fn wait_before_restart(&self, set: &Manifest, end: Option<u32>) -> Result<()> {
         if !self.journal.kind.needs_healthy_cluster()
             || set.as_set().replicas() == 0
-            || rqchart::plan::scripts_of(set).is_none()
+            || rqchart::internal::plan::scripts_of(set).is_none()
         {
             return Ok(());
         }

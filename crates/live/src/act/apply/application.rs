@@ -2,6 +2,7 @@
 //! [record of the application](crate::observe::revision::application) on.
 
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::Hook;
 use rqchart_core::plan::{Action, ObjectRef};
 

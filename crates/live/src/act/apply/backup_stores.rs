@@ -2,8 +2,10 @@
 
 use k8s_openapi::api::batch::v1::CronJob;
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::is_backup_job;
 use rqchart::internal::views::{ContainerView, ObjectExt as _, PodView, has_labels};
+use rqchart_core::internal::plan::HasKind as _;
 use serde_json::{Value, json};
 
 use crate::connect::cluster::Cluster;

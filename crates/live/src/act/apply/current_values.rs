@@ -2,13 +2,19 @@
 
 mod application;
 
-use rqchart::import::manifests::convert;
+use rqchart::internal::ApplicationExt as _;
+use rqchart::internal::chart::ChartExt as _;
+use rqchart::internal::import::manifests::convert;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::ownership::Standing;
 use rqchart::internal::parts::ObjectRole;
-use rqchart::plan::{plan_direct, state};
-use rqchart::{Application, Chart, Manifest, Target, render, yaml_document};
-use rqchart_core::diagnostic::is_within;
-use rqchart_core::plan::{Fate, ObjectChange, SetRole};
+use rqchart::internal::plan::{plan_direct, state};
+use rqchart::internal::yaml_document;
+use rqchart::{Application, Chart, Manifest, Target, render};
+use rqchart_core::internal::diagnostic::is_within;
+use rqchart_core::internal::plan::FieldChangeExt as _;
+use rqchart_core::internal::plan::ObjectChangeExt as _;
+use rqchart_core::internal::plan::{Fate, ObjectChange, SetRole};
 use rqchart_core::release::KubeVersion;
 use serde_json::Value;
 
@@ -139,7 +145,7 @@ fn choose(
         let is_unrelated = |change: &mut ObjectChange| {
             // A volume that is no longer rendered stays, and so do files until the pods have restarted.
             let may_stay =
-                change.kind.starts_with("PersistentVolume") || change.role == Some(ObjectRole::Configuration);
+                change.kind.starts_with("PersistentVolume") || change.role() == Some(ObjectRole::Configuration);
             change.change == Fate::Removed && may_stay || change.is_application()
         };
         let differs = changes.extract_if(.., is_unrelated).filter(|it| it.change != Fate::Added).count() > 0;

@@ -8,8 +8,8 @@ use k8s_openapi::api::storage::v1::StorageClass;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::internal::parts::Hook;
+use rqchart::internal::plan::inventory::{needs_classes, needs_volumes};
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::plan::inventory::{needs_classes, needs_volumes};
 
 use super::{optional, takeover};
 use crate::connect::cluster::Cluster;
@@ -188,7 +188,8 @@ impl Cluster {
         let mut sources = requirements_of(&objects);
         sources.retain(|it| {
             it.kind == "Secret"
-                || it.kind == "ConfigMap" && objects.iter().all(|set| rqchart::plan::scripts_of(set) != Some(&it.name))
+                || it.kind == "ConfigMap"
+                    && objects.iter().all(|set| rqchart::internal::plan::scripts_of(set) != Some(&it.name))
         });
         if sources.is_empty() || found.pods.iter().all(|pod| !pod.has_condition("Ready")) {
             return Ok(Vec::new());

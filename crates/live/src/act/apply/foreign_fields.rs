@@ -4,8 +4,8 @@
 
 use futures_util::future::try_join_all;
 use rqchart::Manifest;
+use rqchart::internal::plan::{LAST_APPLIED, plan_direct};
 use rqchart::internal::views::{ObjectExt as _, StatefulSetView, named};
-use rqchart::plan::{LAST_APPLIED, plan_direct};
 use rqchart_core::plan::Fate;
 use rqchart_core::release::KubeVersion;
 use serde_json::{Value, json};

@@ -1,9 +1,10 @@
 //! Finds the fields that a manifest no longer has, and that the API server keeps anyway.
 
 use rqchart::Manifest;
+use rqchart::internal::plan::LAST_APPLIED;
 use rqchart::internal::views::{ObjectExt as _, entries, items, named};
-use rqchart::plan::LAST_APPLIED;
-use rqchart_core::kinds;
+use rqchart_core::internal::kinds;
+use rqchart_core::internal::plan::HasKind as _;
 use serde_json::Value;
 
 use crate::connect::kubernetes::Objects;

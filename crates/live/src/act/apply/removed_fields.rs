@@ -6,8 +6,8 @@
 //! beside the new manifest, as it refuses the `timeoutSeconds` of a probe that has nothing to run.
 
 use rqchart::Manifest;
+use rqchart::internal::plan::LAST_APPLIED;
 use rqchart::internal::views::{ObjectExt as _, entries, field_of, items};
-use rqchart::plan::LAST_APPLIED;
 use serde_json::{Map, Value, json};
 
 use super::takeover::{add_fields, own_entry};

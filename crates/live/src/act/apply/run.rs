@@ -253,7 +253,7 @@ impl<'a> Run<'a> {
             pods.list_metadata("statefulset.kubernetes.io/pod-name"),
             claims.list_metadata("")
         )?;
-        sets.retain(|set| rqchart::plan::scripts_of(set).is_some() || set.release() == Some(self.release));
+        sets.retain(|set| rqchart::internal::plan::scripts_of(set).is_some() || set.release() == Some(self.release));
         let is_related = |object: &&Manifest| sets.iter().any(|set| object.name.contains(&set.name));
         let related = pods.iter().chain(&claims).filter(is_related);
         Ok(sets.iter().chain(related).map(|object| object.uid().to_owned()).collect())

@@ -1,8 +1,9 @@
 //! Takes objects over from `kubectl apply`, and from a tool that has left its marks behind.
 
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
+use rqchart::internal::plan::{TOOL_MARKS, is_of_owner};
 use rqchart::internal::views::{ObjectExt as _, ObjectView, entries};
-use rqchart::plan::{TOOL_MARKS, is_of_owner};
 use serde_json::{Value, json};
 
 use crate::connect::guard::Guard;

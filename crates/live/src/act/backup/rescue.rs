@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::quoted;
 use tempfile::NamedTempFile;
 
 use super::{NewestCopy, RETRIES, keep, new_part};

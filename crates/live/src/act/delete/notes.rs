@@ -3,7 +3,7 @@
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
-use rqchart::plan::left_claims::{NOTE, has_note, notes};
+use rqchart::internal::plan::left_claims::{NOTE, has_note, notes};
 use serde_json::json;
 
 use crate::connect::cluster::Cluster;

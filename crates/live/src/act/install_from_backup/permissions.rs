@@ -6,7 +6,7 @@ use k8s_openapi::api::core::v1::Secret;
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::POD_USERS;
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::quoted;
 
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::{is_readers, runs_rqlite};

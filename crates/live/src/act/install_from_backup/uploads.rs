@@ -1,7 +1,7 @@
 //! Warnings about `backup.automatic` for a release that starts from a scheduled backup.
 
 use rqchart::internal::uploaders;
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::quoted;
 use serde_json::Value;
 
 use crate::connect::cluster::Cluster;

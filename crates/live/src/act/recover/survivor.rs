@@ -5,7 +5,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::quoted;
 
 use crate::act::backup::{keep, new_part};
 use crate::connect::release::Release;

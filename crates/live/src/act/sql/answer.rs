@@ -1,7 +1,7 @@
 //! Runs SQL up to its first error, and collects the results for a program.
 
 use rqchart::internal::views::items;
-use rqchart_core::sql::begins_with;
+use rqchart_core::internal::sql::begins_with;
 use serde::Serialize;
 use serde_json::Value;
 

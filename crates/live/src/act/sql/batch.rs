@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use rqchart_core::sql::{begins_with, tokens};
+use rqchart_core::internal::sql::{begins_with, tokens};
 
 use super::flags::FOREIGN_KEYS;
 use super::step::{Kind, SqlInput, Step};

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use rqchart_core::topology::HTTP_PORT;
+use rqchart_core::internal::topology::HTTP_PORT;
 use serde_json::Value;
 
 use super::step::SqlInput;

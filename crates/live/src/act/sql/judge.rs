@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rqchart_core::sql::{self, Form, Hazard, Pragma, Token, Volatile};
+use rqchart_core::internal::sql::{self, Form, Hazard, Pragma, Token, Volatile};
 
 use super::batch::only_ends_transaction;
 use super::mirror::{Mirror, Reach, copies_rows};

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
-use rqchart_core::sql::{Token, begins_with, created, tokens, written_table};
+use rqchart_core::internal::sql::{Token, begins_with, created, tokens, written_table};
 use rusqlite::Connection;
 use rusqlite::hooks::{AuthAction, AuthContext, Authorization};
 

@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use rqchart_core::sql::{Call, Form, Token, has_word};
+use rqchart_core::internal::sql::{Call, Form, Token, has_word};
 
 use super::mirror::copies_rows;
 use super::syntax::evaluate;

@@ -2,7 +2,7 @@
 //!
 //! A line needs no semicolon. But running each line alone would delete all rows for `DELETE FROM t`, and then reject the next line, `WHERE id = 1`.
 
-use rqchart_core::sql::{statements, tokens};
+use rqchart_core::internal::sql::{statements, tokens};
 use tokio::io::{AsyncBufReadExt as _, AsyncRead, BufReader};
 
 use super::step::{EXITS, is_dot_command, is_one_of};

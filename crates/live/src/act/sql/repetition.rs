@@ -1,6 +1,6 @@
 //! Says how often SQLite evaluates the expressions of a write. One fixed value can replace `random()` only where that is once.
 
-use rqchart_core::sql::{Token, written_table};
+use rqchart_core::internal::sql::{Token, written_table};
 
 use super::mirror::Mirror;
 

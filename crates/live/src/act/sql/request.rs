@@ -3,7 +3,7 @@
 //! rqlited's own transaction does for plain writes. But it stops at an error, so nothing could reset a flag. Without it, rqlited runs all
 //! texts of a request, and stops only within one text. So each text releases a savepoint that the one before has set after its success.
 
-use rqchart_core::sql::{begins_with, tokens};
+use rqchart_core::internal::sql::{begins_with, tokens};
 use serde_json::{Value, json};
 
 use super::flags::{self, FOREIGN_KEYS, Flags};

@@ -2,7 +2,7 @@
 
 use k8s_openapi::jiff::Timestamp;
 use rqchart_core::internal::largest_transaction;
-use rqchart_core::sql::{self, begins_with};
+use rqchart_core::internal::sql::{self, begins_with};
 use serde_json::{Value, json};
 
 use super::batch::{self, Batch};

@@ -1,6 +1,6 @@
 //! Splits an input into statements and dot commands, and says what kind each is.
 
-use rqchart_core::sql::{self, Pragma, begins_with, has_word, tokens};
+use rqchart_core::internal::sql::{self, Pragma, begins_with, has_word, tokens};
 
 use super::flags;
 use super::syntax::is_valid;

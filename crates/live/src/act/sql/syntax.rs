@@ -1,6 +1,6 @@
 //! Asks a local SQLite without data: whether a statement is well-formed, and for the value of an expression.
 
-use rqchart_core::sql::{begins_with, tokens};
+use rqchart_core::internal::sql::{begins_with, tokens};
 use rusqlite::Connection;
 
 /// Opens an empty database that takes any collation.

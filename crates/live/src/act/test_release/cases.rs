@@ -76,7 +76,7 @@ impl Cases<'_> {
             }
             Case::Replication => {}
             Case::Service => {
-                let Some(service) = rqchart::connect::service(&three.objects) else {
+                let Some(service) = rqchart::internal::connect::service(&three.objects) else {
                     return skipped("the chart has none");
                 };
                 let release = self.release().await?;

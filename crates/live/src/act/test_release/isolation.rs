@@ -2,7 +2,8 @@
 
 use rqchart::Manifest;
 use rqchart::internal::views::{ContainerView, ObjectExt as _, PodView, entries, has_labels};
-use rqchart_core::topology::flag_name;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::topology::flag_name;
 use serde_json::{Value, json};
 
 use crate::connect::kubernetes::{of_kind, reference};
@@ -134,7 +135,7 @@ mod tests {
 
     #[test]
     fn every_example_can_be_tried_without_reaching_the_outside() {
-        for (name, text) in rqchart::chart::examples() {
+        for (name, text) in rqchart::internal::chart::examples() {
             assert!(check(text, &[]).is_ok(), "{name}: {:?}", check(text, &[]));
         }
         let values =

@@ -7,8 +7,8 @@ use kube::api::{DeleteParams, GetParams, ListParams, Patch, PatchParams, PostPar
 use kube::core::Request;
 use rqchart::Manifest;
 use rqchart::internal::views::items;
-use rqchart_core::internal::GroupKind;
-use rqchart_core::kinds;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::{GroupKind, kinds};
 use serde_json::{Value, json};
 
 use super::Api;

@@ -1,6 +1,6 @@
 //! Reads the reason in the body of a registry's error, as the OCI distribution specification defines it.
 
-use rqchart_core::diagnostic::printable;
+use rqchart_core::internal::diagnostic::printable;
 use serde_json::Value;
 
 const MAX_CHARACTERS: usize = 300;

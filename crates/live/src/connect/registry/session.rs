@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use hyper::header::{HeaderValue, LINK};
 use hyper::{StatusCode, Uri};
-use rqchart::chart::OciReference;
+use rqchart::internal::chart::OciReference;
 use serde_json::Value;
 
 use super::Registries;

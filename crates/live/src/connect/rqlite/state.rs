@@ -155,6 +155,6 @@ impl NodeState {
 
     /// Returns how many voters are a majority.
     pub(crate) fn majority(&self) -> usize {
-        rqchart_core::quorum::majority(self.voters().fold(0, |count, _| count + 1)) as usize
+        rqchart_core::internal::quorum::majority(self.voters().fold(0, |count, _| count + 1)) as usize
     }
 }

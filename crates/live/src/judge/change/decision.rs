@@ -2,8 +2,11 @@
 
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
+use rqchart::internal::plan::as_applied;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::plan::as_applied;
+use rqchart_core::internal::plan::ObjectChangeExt as _;
+use rqchart_core::internal::plan::WaitForWorkloads as _;
 use rqchart_core::plan::{Action, ConsequenceKind, Fate, ObjectChange, Plan, Step};
 use serde_json::Value;
 
@@ -281,7 +284,7 @@ fn keeps_data(plan: &Plan) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use rqchart::plan::plan_direct;
+    use rqchart::internal::plan::plan_direct;
     use rqchart::{Target, render};
     use rqchart_core::release::KubeVersion;
 

@@ -1,9 +1,10 @@
 //! The desired state of a release: rendered manifests, or those of an earlier revision.
 
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::take_hooks;
 use rqchart::values::{Layer, merge};
 use rqchart::{Application, Chart, Findings, Input, Manifest, Manifests, Operation, Rendered, Renderer, Target};
-use rqchart_core::features::{self, Line};
+use rqchart_core::internal::features::{self, Line};
 use rqchart_core::internal::remove_chart_key;
 use rqchart_core::plan::Source;
 use serde_json::Value;

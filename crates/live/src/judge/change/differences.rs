@@ -1,7 +1,9 @@
 //! Questions about the differences in a plan that several decisions ask.
 
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::ObjectRole;
+use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::internal::{ChangedField, PodField};
 use rqchart_core::plan::{ConsequenceKind, Fate, ObjectChange, Plan, Step};
 
@@ -25,13 +27,13 @@ pub(super) fn changed_parts(plan: &Plan, record: &ApplicationRecord) -> [bool; 2
     // A volume that is no longer rendered stays.
     let is_left_volume = |it: &&ObjectChange| it.change == Fate::Removed && it.kind.starts_with("PersistentVolume");
     let changes = || plan.objects.iter().filter(|it| !is_left_volume(it));
-    let is_database = |it: &ObjectChange| it.role.is_some_and(ObjectRole::is_database);
+    let is_database = |it: &ObjectChange| it.role().is_some_and(ObjectRole::is_database);
     [changes().any(is_database), record.is_upgrade() || changes().any(ObjectChange::is_application)]
 }
 
 /// Whether a field can be outdated after `kubectl scale` or with a newer chart, and no pod restarts for it.
 pub(crate) fn is_harmless_drift(object: &ObjectChange, field: &ChangedField) -> bool {
-    match (object.role, field) {
+    match (object.role(), field) {
         (_, ChangedField::ChartLabel) => true,
         (Some(ObjectRole::Scripts), ChangedField::Data { key }) => field.is_script() || key == "cluster.env",
         (Some(ObjectRole::BackupJob | ObjectRole::Pruner), ChangedField::Pod(PodField::FewerSecretKeys { volume })) => {

@@ -5,7 +5,11 @@
 
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::views::ObjectExt;
+use rqchart_core::internal::plan::AddRollout as _;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::internal::{ChangedField, ClaimField, PodField};
 use rqchart_core::plan::{Action, Condition, Consequence, ConsequenceKind, Fate, ObjectChange, Plan, PlanVerdict};
 use serde_json::Value;
@@ -200,9 +204,10 @@ pub(crate) fn shorten(plan: &mut Plan, has_moved_volumes: bool) {
 
 #[cfg(test)]
 mod tests {
-    use rqchart::plan::plan_direct;
+    use rqchart::internal::plan::plan_direct;
     use rqchart::values::{Layer, merge};
     use rqchart::{Target, render};
+    use rqchart_core::internal::plan::ObjectChangeExt as _;
     use rqchart_core::release::KubeVersion;
     use serde_json::json;
 

@@ -3,8 +3,10 @@
 use std::fmt;
 
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{ObjectRole, Roles};
 use rqchart::internal::views::{ObjectExt as _, ObjectView, millis};
+use rqchart_core::internal::plan::HasKind as _;
 use serde_json::Value;
 
 use crate::connect::kubernetes::manifest;
@@ -158,7 +160,7 @@ mod tests {
             let kept = keep_sizes(&mut manifests, &objects(&present));
             note_in_values(&mut earlier, &manifests, &kept);
             assert_eq!(kept.len(), count, "{present}");
-            assert!(rqchart::plan::differences(&objects(&earlier), &manifests).is_empty(), "{earlier}");
+            assert!(rqchart::internal::plan::differences(&objects(&earlier), &manifests).is_empty(), "{earlier}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The reasons to refuse a change.
 
-use rqchart_core::ids::is_obstacle;
-use rqchart_core::manual::MANUAL;
+use rqchart_core::internal::ids::is_obstacle;
+use rqchart_core::internal::manual::MANUAL;
 use rqchart_core::plan::{Action, ConsequenceKind, Plan};
 
 use super::differences::BROKEN;

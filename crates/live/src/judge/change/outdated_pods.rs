@@ -3,8 +3,11 @@
 use std::collections::BTreeSet;
 
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::ChangedField;
+use rqchart_core::internal::plan::AddRestarts as _;
+use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Action, Plan};
 
 use crate::connect::kubernetes::ordinal;
@@ -17,7 +20,7 @@ pub(super) fn add_restarts(plan: &mut Plan, mut files: Vec<OutdatedFile>, new: &
         files.iter().filter(|file| file.is_held || file.needs_care).map(|file| file.pod.clone()).collect();
     files.retain(|file| !left.contains(&file.pod));
     // Voters without claims need the steps of a new `revision`.
-    for set in rqchart::plan::state(new).sets.iter().filter(|set| set.has_claims() || set.voting() == 0) {
+    for set in rqchart::internal::plan::state(new).sets.iter().filter(|set| set.has_claims() || set.voting() == 0) {
         let own = files.iter().filter_map(|file| Some((ordinal(&set.name, &file.pod)?, file.source.as_str())));
         let (ordinals, sources): (BTreeSet<_>, BTreeSet<_>) = own.unzip();
         if !ordinals.is_empty() {

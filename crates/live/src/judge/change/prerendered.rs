@@ -1,8 +1,9 @@
 //! The rules for an application that another tool has rendered. That tool can fail, and it can render other objects each time.
 
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::Hook;
-use rqchart::plan::has_regenerated_value;
+use rqchart::internal::plan::has_regenerated_value;
 
 use super::desired::Desired;
 use super::ids::DROPPED_MANIFESTS;

@@ -5,9 +5,10 @@
 //! - Its `restore` fails, or rqlited has never started. All PVCs stay.
 
 use rqchart::Manifest;
+use rqchart::internal::plan::plan_direct;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::plan::plan_direct;
 use rqchart_core::internal::ClaimField;
+use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Fate, ObjectChange};
 
 use super::differences::change_of;
@@ -116,6 +117,7 @@ pub(crate) fn explain_start(seen: &Observation, is_first: bool) -> Result<Option
 
 #[cfg(test)]
 mod tests {
+    use rqchart_core::internal::plan::ObjectChangeExt as _;
     use serde_json::{Value, json};
 
     use super::*;
@@ -146,7 +148,11 @@ mod tests {
             let metadata = json!({ "labels": { "app.kubernetes.io/name": "rqlite" } });
             let claim = json!({ "kind": "PersistentVolumeClaim", "metadata": metadata, "spec": spec, "status": { "phase": "Pending" } });
             let mut found = Inventory::example(objects, vec![manifest(claim)]);
-            let change = ObjectChange::new("StatefulSet", None, "rqlite", Fate::Replaced);
+            let change = ObjectChange::new(
+                rqchart_core::plan::ObjectRef::new("StatefulSet", None, "rqlite"),
+                None,
+                Fate::Replaced,
+            );
             take_without_volumes(&mut found, &examples(&[status]), &[change]).len()
         };
         assert_eq!(count("", json!({}), RevisionStatus::Failed), 2);

@@ -2,7 +2,9 @@
 
 use rqchart::Manifest;
 use rqchart::internal::parts::ApplicationChange;
-use rqchart::plan::differences;
+use rqchart::internal::plan::differences;
+use rqchart_core::internal::plan::ObjectChangeExt as _;
+use rqchart_core::internal::plan::WaitForWorkloads as _;
 use rqchart_core::plan::{Action, Condition, Fate, ObjectRef, Step};
 
 use super::application::awaited;
@@ -179,7 +181,7 @@ pub(crate) fn add_backup(revision: &mut Revision, options: &ApplyOptions) -> Opt
 
 #[cfg(test)]
 mod tests {
-    use rqchart::plan::plan_direct;
+    use rqchart::internal::plan::plan_direct;
     use rqchart::{Target, render};
     use rqchart_core::release::KubeVersion;
 

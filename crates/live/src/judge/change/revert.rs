@@ -2,6 +2,9 @@
 
 use rqchart::Manifest;
 use rqchart::internal::parts::{ApplicationChange, Parts};
+use rqchart_core::internal::plan::AddRollout as _;
+use rqchart_core::internal::plan::LeaveOut as _;
+use rqchart_core::internal::plan::WaitForWorkloads as _;
 use rqchart_core::plan::{Action, Condition, ConsequenceKind, ObjectChange, ObjectRef, Plan, Step};
 use rqchart_core::release::KubeVersion;
 
@@ -140,7 +143,7 @@ pub(super) fn drop_precautions(plan: &mut Plan) {
 
 #[cfg(test)]
 mod tests {
-    use rqchart::plan::plan_direct;
+    use rqchart::internal::plan::plan_direct;
     use rqchart::{Target, render};
 
     use super::*;

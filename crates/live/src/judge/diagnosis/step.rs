@@ -1,6 +1,6 @@
 //! Chooses the next step of a repair.
 
-use rqchart_core::quorum::majority;
+use rqchart_core::internal::quorum::majority;
 
 use super::{Diagnosis, Origin};
 use crate::observe::copies::SeenCopy;

@@ -1,7 +1,7 @@
 //! The problems between a cluster and its application: clients that are locked out, hold it up, or overload it.
 
 use rqchart::Manifest;
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::quoted;
 
 use super::{Problem, ProblemKind};
 use crate::connect::commands::Commands;

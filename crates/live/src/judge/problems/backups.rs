@@ -1,6 +1,6 @@
 //! Describes why backups don't work. These are warnings, because the database itself does.
 
-use rqchart_core::capacity::{Resource, gibibytes};
+use rqchart_core::internal::capacity::{Resource, gibibytes};
 
 use super::{Problem, ProblemKind};
 use crate::connect::rqlite::SNAPSHOT_FAILED;

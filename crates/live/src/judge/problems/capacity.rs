@@ -1,8 +1,8 @@
 //! Warns while there is still time: the database or the Raft log is outgrowing the release.
 
-use rqchart_core::capacity::{Resource, WARNING_PERCENT, gibibytes, size_text};
-use rqchart_core::diagnostic::dotted;
 use rqchart_core::internal::GROWTH;
+use rqchart_core::internal::capacity::{Resource, WARNING_PERCENT, gibibytes, size_text};
+use rqchart_core::internal::diagnostic::dotted;
 
 use super::{Problem, ProblemKind, kube_nodes};
 use crate::judge::room;

@@ -1,6 +1,6 @@
 //! Pods that were killed for lack of memory, and the limit that lets them start again.
 
-use rqchart_core::capacity::{gibibytes, memory_for_answer};
+use rqchart_core::internal::capacity::{gibibytes, memory_for_answer};
 use serde_json::json;
 
 use super::{Problem, ProblemKind};

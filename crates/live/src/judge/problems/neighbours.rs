@@ -1,10 +1,10 @@
 //! The problems that send a release's clients to another database: a Service that selects its pods, and an address that leads there.
 
 use rqchart::Manifest;
+use rqchart::internal::users::ADDRESS_KEY;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart::internal::{OtherAddress, selected_databases};
-use rqchart::users::ADDRESS_KEY;
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::quoted;
 use serde_json::json;
 
 use super::{Problem, ProblemKind};

@@ -1,10 +1,13 @@
 //! The problems of the objects around the pods: what is missing, or changed so that it can't do its job.
 
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{ObjectRole, Roles};
+use rqchart::internal::plan::differences;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::plan::differences;
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::FieldChangeExt as _;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::quoted;
 use serde_json::{Map, Value, json};
 
 use super::{Problem, ProblemKind};

@@ -1,6 +1,6 @@
 //! Describes what has become of an upload that the cluster didn't start from.
 
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::quoted;
 
 use super::{Problem, ProblemKind};
 use crate::connect::commands::Commands;

@@ -1,6 +1,6 @@
 //! Defaults and triggers that give each node other rows.
 
-use rqchart_core::sql::{Hazard, Volatile, summarize};
+use rqchart_core::internal::sql::{Hazard, Volatile, summarize};
 
 use super::{Problem, ProblemKind};
 

@@ -1,6 +1,7 @@
 //! The problems of the application's workloads. They are warnings, because a release is healthy if its database is.
 
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::quoted;
 
 use super::{Problem, ProblemKind};
 use crate::connect::commands::Commands;

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::plan::MISSING_EXTENSION;
-use rqchart_core::sql::has_word;
+use rqchart_core::internal::plan::MISSING_EXTENSION;
+use rqchart_core::internal::sql::has_word;
 use rusqlite::Connection;
 
 use super::names;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use rqchart_core::sql::{self, Hazard, Volatile};
+use rqchart_core::internal::sql::{self, Hazard, Volatile};
 
 use super::{Content, Examined, Table, open, quoted, sum};
 use crate::error::Result;

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use rqchart::internal::views::items;
-use rqchart_core::sql::has_word;
+use rqchart_core::internal::sql::has_word;
 use rusqlite::Connection;
 use tokio::time::timeout;
 

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
+use rqchart::internal::plan::unready_reason;
 use rqchart::internal::views::{ClaimView, ContainerView, DATA_VOLUME, ObjectExt as _, millis};
-use rqchart::plan::unready_reason;
-use rqchart_core::plan::{Set, SetRole};
+use rqchart_core::internal::plan::{Set, SetRole};
 use serde_json::Value;
 
 use crate::connect::kubernetes::ordinal;
@@ -173,7 +174,7 @@ mod tests {
         for (key, expected) in [("storage-provisioner", true), ("selected-node", true), ("other", false)] {
             let metadata = format!("{{name: a, annotations: {{volume.kubernetes.io/{key}: b}}}}");
             let text = format!("{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {metadata}}}");
-            let claim = &rqchart::objects::parse_text("claim", &text).unwrap()[0];
+            let claim = &rqchart::internal::objects::parse_text("claim", &text).unwrap()[0];
             assert_eq!(read_claim(claim, ClaimView(&Value::Null)).is_provisioned, expected, "{key}");
         }
     }
@@ -187,7 +188,11 @@ mod tests {
             ("spec: {volumeName: a}, status: {phase: Lost}", false),
         ] {
             let text = format!("{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {{name: a}}, {fields}}}");
-            assert_eq!(may_have_data(&rqchart::objects::parse_text("claim", &text).unwrap()[0]), expected, "{fields}");
+            assert_eq!(
+                may_have_data(&rqchart::internal::objects::parse_text("claim", &text).unwrap()[0]),
+                expected,
+                "{fields}"
+            );
         }
     }
 }

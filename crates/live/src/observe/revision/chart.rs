@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use rqchart::Chart;
-use rqchart::chart::embedded_files;
-use rqchart_core::diagnostic::{pointer, pointer_keys};
+use rqchart::internal::chart::ChartExt as _;
+use rqchart::internal::chart::embedded_files;
+use rqchart_core::internal::diagnostic::{pointer, pointer_keys};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -10,6 +10,7 @@ use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart_core::plan::{Action, ObjectRef, Step};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -1,6 +1,7 @@
 //! The rule for going back: to the last version of the application that has worked before the newest attempt to change it.
 
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 
 use super::application::checksum;
 use super::versions::{VersionRecord, Versions};

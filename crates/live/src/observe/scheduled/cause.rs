@@ -1,8 +1,8 @@
 //! Reads from a pod of the backup job why it has failed. The scripts write that into the pod's status, without secrets.
 
 use rqchart::Manifest;
+use rqchart::internal::plan::unready_reason;
 use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
-use rqchart::plan::unready_reason;
 
 /// A container that waits for one of these reasons needs a person.
 const STUCK: [&str; 5] =

@@ -1,6 +1,6 @@
 //! Finds mistakes in values of the official chart: unknown keys, wrong types, and templates.
 
-use rqchart_core::diagnostic::{Code, Finding, closest, dotted, pointer};
+use rqchart_core::internal::diagnostic::{Code, Finding, closest, dotted, pointer};
 use serde_json::Value;
 
 use super::keys::{self, KEYS, Key, Rule};

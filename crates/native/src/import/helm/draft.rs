@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::diagnostic::dotted;
-use rqchart_core::schema::Reference;
+use rqchart_core::internal::diagnostic::dotted;
+use rqchart_core::internal::schema::Reference;
 use serde_json::{Map, Value, json};
 
 use crate::import::loss::{HIDDEN, Harm, Loss};

@@ -82,7 +82,7 @@ fn each_value_changes_the_output_or_is_in_the_table() {
     assert!(before.is_ok(), "{before:?}");
     for (keys, changed) in fields::changes(&all, false) {
         let place = match &keys.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-            ["extraArgs", flag] => vec!["flag", rqchart_core::topology::flag_name(flag)],
+            ["extraArgs", flag] => vec!["flag", rqchart_core::internal::topology::flag_name(flag)],
             ["extraEnv", rest @ ..] => [&["variable"], rest].concat(),
             keys => [&["pod", "spec"], keys].concat(),
         };

@@ -1,13 +1,14 @@
 //! Writes the converted values with comments, and the Secrets that they name.
 
-use rqchart_core::manual::MANUAL;
+use rqchart_core::internal::manual::MANUAL;
 use rqchart_core::schema;
-use rqchart_core::settings::{Auth, Password};
+use rqchart_core::settings::Password;
+use rqchart_yaml::writer;
 use serde_json::{Value, json};
 
 use super::draft::{Content, Draft, Secret};
 use crate::import::{comment, comment_list, loss};
-use crate::{users, yaml_document};
+use crate::users;
 
 /// Passwords for the users that the pods log in as.
 #[derive(Debug, Clone)]
@@ -53,11 +54,11 @@ impl Imported<'_> {
             let mut comments: Vec<_> = self.0.comments.iter().filter(|(about, _)| about == setting).collect();
             comments.dedup();
             text.extend(comments.iter().map(|(_, about)| comment(about)));
-            text.push_str(&yaml_document(&json!({ setting: value })));
+            text.push_str(&writer::document(&json!({ setting: value })));
         }
         if !self.0.later.is_empty() {
             let about = "Only one release can have these. Add them when the clients move to the new one:";
-            let values = yaml_document(&Value::Object(self.0.later.clone()));
+            let values = writer::document(&Value::Object(self.0.later.clone()));
             let values: String = values.lines().map(|line| format!("# {line}\n")).collect();
             text.push_str(&format!("\n{}{values}", comment(about)));
         }
@@ -76,7 +77,7 @@ impl Imported<'_> {
 
     /// Returns the manifests of the Secrets that the values name. Empty if they name none.
     pub fn secrets(&self, passwords: &PodPasswords) -> String {
-        self.0.secrets.iter().map(|secret| format!("---\n{}", yaml_document(&manifest(secret, passwords)))).collect()
+        self.0.secrets.iter().map(|secret| format!("---\n{}", writer::document(&manifest(secret, passwords)))).collect()
     }
 }
 
@@ -88,12 +89,10 @@ fn manifest(secret: &Secret, passwords: &PodPasswords) -> Value {
         Content::Users(auth) => {
             let values = schema::read(&json!({ "auth": auth })).expect("convert has checked the users");
             let PodPasswords { probe, member, backup } = passwords.clone();
-            let auth = Auth {
-                probe_password: Some(probe),
-                member_password: Some(member),
-                backup_password: Some(backup),
-                ..values.auth
-            };
+            let mut auth = values.auth;
+            auth.probe_password = Some(probe);
+            auth.member_password = Some(member);
+            auth.backup_password = Some(backup);
             users::secret(&secret.name, None, &auth)
         }
     }

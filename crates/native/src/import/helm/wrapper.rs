@@ -1,7 +1,7 @@
 //! Finds the chart's values in a file that has more: a Flux HelmRelease, an Argo CD Application, a `HelmChart` of k3s,
 //! or an umbrella chart's values.
 
-use rqchart_core::diagnostic::{Code, Finding, dotted};
+use rqchart_core::internal::diagnostic::{Code, Finding, dotted};
 use rqchart_core::settings::DnsLabel;
 use serde_json::{Value, json};
 

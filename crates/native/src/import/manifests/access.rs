@@ -1,7 +1,7 @@
 //! Reads users, certificates, extensions and change data capture: the settings that consist of flags and volumes.
 
 use rqchart_core::internal::flag_value;
-use rqchart_core::topology::flag_name;
+use rqchart_core::internal::topology::flag_name;
 use serde_json::{Value, json};
 
 use super::draft::{Draft, Source};

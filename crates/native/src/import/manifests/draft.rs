@@ -1,7 +1,7 @@
 //! Values while they are proposed, and helpers for reading objects.
 
-use rqchart_core::diagnostic::{Finding, Findings, pointer_keys};
-use rqchart_core::schema::{Reference, Setting};
+use rqchart_core::internal::diagnostic::{Finding, Findings, pointer_keys};
+use rqchart_core::internal::schema::{Reference, Setting};
 use serde_json::{Map, Value, json};
 
 use crate::objects::image::Image;

@@ -1,7 +1,7 @@
 //! Reads the exporter, and the objects for Prometheus and Grafana.
 
+use rqchart_core::internal::schema::{Reference, Setting};
 use rqchart_core::internal::{CAPACITY_ALERT, CERTIFICATE_ALERT};
-use rqchart_core::schema::{Reference, Setting};
 use rqchart_core::settings::Duration;
 use serde_json::{Value, json};
 

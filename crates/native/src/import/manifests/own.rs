@@ -1,11 +1,13 @@
 //! Derives the values of a release that this chart has rendered.
 
 use rqchart_core::diagnostic::Findings;
+use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::plan::{Fate, ObjectChange};
 use serde_json::{Value, json};
 
 use super::draft::{Draft, Source, except};
 use super::{Imported, access, backups, monitoring, network, patches, pause, pods, shorten};
+use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt as _, items};
 use crate::releases::cluster_env::ClusterEnv;
 use crate::releases::roles::Roles;

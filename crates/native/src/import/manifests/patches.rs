@@ -1,6 +1,6 @@
 //! Carries over the fields that no setting renders, as `patches`.
 
-use rqchart_core::diagnostic::{Findings, pointer};
+use rqchart_core::internal::diagnostic::{Findings, pointer};
 use serde_json::{Value, json};
 
 use super::draft::Draft;

@@ -1,6 +1,7 @@
 //! Reads a paused release, whose manifests don't show all of its settings.
 
 use super::draft::{Draft, Source, except};
+use crate::objects::ManifestExt as _;
 use crate::objects::PAUSED;
 use crate::releases::cluster_env::ClusterEnv;
 

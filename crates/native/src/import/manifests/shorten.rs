@@ -1,7 +1,7 @@
 //! Removes the values that make no difference, so that the rest looks as if a person had written it.
 
-use rqchart_core::diagnostic::pointer;
-use rqchart_core::schema::Reference;
+use rqchart_core::internal::diagnostic::pointer;
+use rqchart_core::internal::schema::Reference;
 use serde_json::Value;
 
 use super::draft::{Draft, remove};

@@ -1,5 +1,7 @@
 //! Kinds of which only a few fields are read.
 
+use rqchart_core::internal::plan::HasKind as _;
+
 use super::{Labels, ObjectExt as _, Selector, entries, items};
 use crate::Manifest;
 

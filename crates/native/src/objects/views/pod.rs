@@ -2,7 +2,7 @@
 
 use std::slice::Iter;
 
-use rqchart_core::plan::is_rqlite_image;
+use rqchart_core::internal::plan::is_rqlite_image;
 use serde_json::Value;
 
 use super::{ContainerStatus, ContainerView, DATA_VOLUME, ObjectExt as _, PodView, VolumeView, items, named};

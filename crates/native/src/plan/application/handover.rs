@@ -1,12 +1,14 @@
 //! Decides which replaced or renamed workloads can serve without a gap, and makes temporary copies of Deployments.
 
 use rqchart_core::internal::Handover;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::topology::checksum;
 use rqchart_core::plan::{ConsequenceKind, Fate, ObjectRef, Plan};
-use rqchart_core::topology::checksum;
 use serde_json::{Value, json};
 
 use super::{ApplicationChange, find, selects};
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
 use crate::objects::{keeps_running, with_object};
 use crate::releases::parts::Parts;

@@ -1,5 +1,7 @@
 //! Finds the new objects that restrict pods which already run.
 
+use rqchart_core::internal::plan::HasKind as _;
+
 use crate::Manifest;
 use crate::objects::views::{ObjectExt as _, PodView, items};
 use crate::releases::roles::is_workload;

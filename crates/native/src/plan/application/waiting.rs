@@ -1,5 +1,6 @@
 //! Decides which objects of the application wait for the database and the first hooks.
 
+use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::plan::{Fate, ObjectChange, ObjectRef};
 
 use super::passwords::PasswordChange;

@@ -3,6 +3,9 @@
 use std::collections::HashMap;
 
 use rqchart_core::internal::ChangedField;
+use rqchart_core::internal::plan::FieldChangeExt as _;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Fate, FieldChange, ObjectChange};
 use rqchart_core::release::KubeVersion;
 use serde_json::{Map, Value};
@@ -11,6 +14,7 @@ pub(crate) use super::display::field_path;
 use super::display::{abridged, is_built_in_file, shortened};
 use super::immutable;
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::millis;
 use crate::objects::{as_text, by_identity};
 use crate::plan::read::defaults;
@@ -108,9 +112,7 @@ pub(crate) fn changed_objects<'a>([old_roles, new_roles]: &[Roles<'a>; 2], versi
         roles.into_iter().flatten().min_by_key(|role| (!role.is_built_in(), !role.is_database()))
     };
     let changed = |manifest: &'a Manifest, fate, difference| {
-        let mut change = ObjectChange::new(&manifest.kind, manifest.namespace.as_deref(), &manifest.name, fate);
-        change.group = manifest.group_kind().group.map(str::to_owned);
-        change.role = role(manifest);
+        let change = ObjectChange::new(manifest.reference(), role(manifest), fate);
         Changed { manifest, change, difference }
     };
     let mut changes: Vec<_> = new

@@ -1,7 +1,8 @@
 //! Whether Kubernetes refuses to change a field of an object that exists. [`kinds`] has the fields of each kind; here are those that
 //! depend on values or on the version.
 
-use rqchart_core::kinds;
+use rqchart_core::internal::kinds;
+use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::release::KubeVersion;
 use serde_json::Value;
 

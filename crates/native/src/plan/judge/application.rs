@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use rqchart_core::plan::{Concern, ConsequenceKind, Fate, Remedy};
+use rqchart_core::internal::plan::ObjectChangeExt as _;
+use rqchart_core::internal::plan::{Concern, ConsequenceKind, Fate, Remedy};
 
 use crate::Manifest;
 use crate::objects::views::{ObjectExt as _, PodView};

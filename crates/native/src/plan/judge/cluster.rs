@@ -9,7 +9,7 @@ mod pods;
 
 use std::collections::HashMap;
 
-use rqchart_core::plan::{Concern, ConsequenceKind, Remedy, Set, SetRole};
+use rqchart_core::internal::plan::{Concern, ConsequenceKind, Remedy, Set, SetRole};
 
 use crate::Manifest;
 use crate::objects::by_identity;

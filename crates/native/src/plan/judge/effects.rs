@@ -17,7 +17,9 @@ mod table;
 
 use std::collections::HashSet;
 
-use rqchart_core::plan::{Concern, ConsequenceKind, Hazard, Remedy};
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::ObjectChangeExt as _;
+use rqchart_core::internal::plan::{Concern, ConsequenceKind, Hazard, Remedy};
 use serde_json::Value;
 
 use crate::Manifest;
@@ -155,7 +157,7 @@ fn leaves_database_alone(
     // A Secret that no pod uses may be for the database's Ingress or issuer.
     let is_understood = matches(UNDERSTOOD, manifest.known_kind()) || used.contains(&manifest.identity(None));
     is_understood
-        && change.role.is_some_and(|role| !role.is_database())
+        && change.role().is_some_and(|role| !role.is_database())
         && !scope.versions(manifest).any(|it| scope.reaches_nodes(it))
 }
 
@@ -190,7 +192,7 @@ impl ObjectEffects<'_> {
     fn judge(&mut self, difference: &Difference<'_>, place: &[&str]) {
         let Difference { key, old, new, parts } = difference;
         let (manifest, scope) = (self.changed.manifest, self.scope);
-        let field = Field { key, old: *old, new: *new, manifest, hazards: &self.changed.change.hazards, scope };
+        let field = Field { key, old: *old, new: *new, manifest, hazards: self.changed.change.hazards(), scope };
         let effect = match table::find(manifest.known_kind(), place, &field) {
             Lookup::Entry(Judge::Always(effect)) => effect.clone(),
             Lookup::Entry(Judge::OneOf(words)) => {

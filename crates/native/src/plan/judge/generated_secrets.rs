@@ -1,8 +1,10 @@
 //! Finds Secrets that lose a generated key or password, because their chart has made another one.
 
-use rqchart_core::plan::{Concern, ConsequenceKind, Fate, Remedy, quoted};
+use rqchart_core::internal::plan::ObjectChangeExt as _;
+use rqchart_core::internal::plan::{Concern, ConsequenceKind, Fate, Remedy, quoted};
 
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::by_identity;
 use crate::objects::views::ObjectExt as _;
 use crate::plan::compare::Changes;
@@ -16,7 +18,7 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
         return Vec::new();
     }
     let old = by_identity(changes.sides.objects()[0]);
-    let secrets = secrets.into_iter().filter(|it| !it.change.role.is_some_and(ObjectRole::is_built_in));
+    let secrets = secrets.into_iter().filter(|it| !it.change.role().is_some_and(ObjectRole::is_built_in));
     let found = |new: &'a Manifest| {
         let mut concern = concern(old.get(&new.identity(None))?, new)?;
         if concern.kind == ConsequenceKind::GeneratedSecret && !changes.sides.options.is_direct {

@@ -5,7 +5,8 @@
 use std::cell::LazyCell;
 use std::collections::HashSet;
 
-use rqchart_core::plan::{Fate, Hazard};
+use rqchart_core::internal::plan::ObjectChangeExt as _;
+use rqchart_core::internal::plan::{Fate, Hazard};
 
 use crate::Manifest;
 use crate::objects::views::{ObjectExt as _, StatefulSetView};
@@ -35,7 +36,7 @@ pub(super) fn find(changes: &Changes<'_>) -> Vec<Vec<Hazard>> {
     let hazards = |Changed { manifest, change, .. }: &Changed<'_>| {
         let id = manifest.identity(None);
         let mut hazards = match old.get(&id).filter(|old| is_ours(old)) {
-            _ if change.change == Fate::Removed && is_kept(manifest, || change.role) => vec![Hazard::Kept],
+            _ if change.change == Fate::Removed && is_kept(manifest, || change.role()) => vec![Hazard::Kept],
             _ if change.change == Fate::Removed => Vec::from_iter(used.contains(&id).then_some(Hazard::StillUsed)),
             Some(old) => compare_sets(old.as_set(), manifest.as_set()),
             None => Vec::new(),

@@ -1,7 +1,7 @@
 //! Judges an install on the PVCs of a deleted release. Their note becomes an old state without pods.
 
-use rqchart_core::plan::{Claim, Concern, ConsequenceKind, Hazard, Remedy, Set, SetRole};
-use rqchart_core::quorum::majority;
+use rqchart_core::internal::plan::{Claim, Concern, ConsequenceKind, Hazard, Remedy, Set, SetRole};
+use rqchart_core::internal::quorum::majority;
 
 use super::hazards::compare_sqlite;
 use crate::Manifest;

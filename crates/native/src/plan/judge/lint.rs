@@ -3,9 +3,11 @@
 use std::collections::{BTreeMap, HashSet};
 
 use rqchart_core::diagnostic::{Code, Finding, Severity};
-use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::{Concern, ConsequenceKind, Remedy};
 
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::plan::compare::Changes;
 use crate::render::check::{MaskedFinding, check_objects};
 

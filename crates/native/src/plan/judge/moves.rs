@@ -1,9 +1,10 @@
 //! Finds what a cluster of another chart has, and the release that replaces it lacks.
 
 use rqchart_core::internal::flag_value;
-use rqchart_core::manual::MANUAL;
-use rqchart_core::plan::{Concern, ConsequenceKind, Remedy, is_rqlite_image};
-use rqchart_core::rqlited::is_true;
+use rqchart_core::internal::manual::MANUAL;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::{Concern, ConsequenceKind, Remedy, is_rqlite_image};
+use rqchart_core::internal::rqlited::is_true;
 
 use crate::Manifest;
 use crate::objects::command_line::CommandLine;

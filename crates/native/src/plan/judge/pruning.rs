@@ -2,9 +2,12 @@
 
 use std::collections::{BTreeSet, HashSet};
 
-use rqchart_core::plan::{Concern, ConsequenceKind, Fate, Remedy};
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::ObjectChangeExt as _;
+use rqchart_core::internal::plan::{Concern, ConsequenceKind, Fate, Remedy};
 
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::pattern::matches;
 use crate::objects::views::ObjectExt as _;
 use crate::plan::compare::Changes;
@@ -32,7 +35,7 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
     let is_direct = changes.sides.options.is_direct;
     let mut concerns = Vec::new();
     for changed in removed {
-        let (object, role) = (changed.manifest, changed.change.role);
+        let (object, role) = (changed.manifest, changed.change.role());
         let mut concern = deleted_claims(object).filter(|_| role == Some(ObjectRole::Workload));
         if is_direct {
             concern = concern.map(without_question);

@@ -2,11 +2,13 @@
 
 use std::collections::HashMap;
 
-use rqchart_core::plan::{Concern, Context, Fate, ObjectChange, Set, SetRole, State};
+use rqchart_core::internal::plan::ObjectChangeExt as _;
+use rqchart_core::internal::plan::{Concern, Context, Fate, ObjectChange, Set, SetRole, State};
 
 use super::Judgement;
 use super::left_claims::{self, DeletedRelease};
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::ObjectExt as _;
 use crate::objects::{Identity, by_identity};
 use crate::plan::compare::Changes;
@@ -98,7 +100,7 @@ impl ReleaseChange<'_> {
         let Some(DeletedRelease { voters, replicas, settings, hazards }) = found.release else { return };
         let is_new_set = |it: &&mut ObjectChange| it.is_kind("StatefulSet") && it.name == voters.name;
         if let Some(set) = self.changes.iter_mut().find(is_new_set) {
-            set.hazards.extend(hazards);
+            set.add_hazards(hazards);
         }
         self.context.old_members.insert(voters.name.clone(), replicas);
         self.context.earlier_settings = Some(settings);

@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use rqchart_core::plan::Hazard;
+use rqchart_core::internal::plan::Hazard;
 
 use crate::objects::Identity;
 use crate::plan::read::Sides;

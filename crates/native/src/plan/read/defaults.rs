@@ -1,6 +1,7 @@
 //! The values that an API server or a deployment tool fills in where a manifest has none.
 
-use rqchart_core::kinds;
+use rqchart_core::internal::kinds;
+use rqchart_core::internal::plan::HasKind as _;
 use serde_json::{Map, Value};
 
 use crate::Manifest;

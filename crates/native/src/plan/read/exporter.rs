@@ -1,6 +1,6 @@
 //! Recognizes the chart's sidecar for metrics.
 
-use rqchart_core::topology::checksum;
+use rqchart_core::internal::topology::checksum;
 use serde_json::{Value, json};
 
 use crate::Manifest;

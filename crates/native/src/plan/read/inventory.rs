@@ -5,14 +5,16 @@
 use std::cell::LazyCell;
 use std::collections::{HashMap, HashSet};
 
-use rqchart_core::kinds;
-use rqchart_core::plan::{GitOps, quoted};
-use rqchart_core::topology::OPTIONAL_APIS;
+use rqchart_core::internal::kinds;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::{GitOps, quoted};
+use rqchart_core::internal::topology::OPTIONAL_APIS;
 use serde_json::Value;
 
 use super::normalize::{claim_prefixes, split_ordinal};
 use super::owners::{gitops, has_helm_mark, was_applied_by_tool};
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::ObjectExt as _;
 use crate::objects::{APPLICATION_LABEL, Identity};
 use crate::releases::rendered_release::RenderedRelease;

@@ -4,7 +4,7 @@
 
 use std::collections::HashMap;
 
-use rqchart_core::plan::SetRole;
+use rqchart_core::internal::plan::SetRole;
 use serde::{Deserialize, Serialize};
 
 use super::normalize::split_ordinal;

@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 use std::fmt;
 
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::quoted;
 
 use crate::Manifest;
 use crate::objects::release_namespace;

@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
+use rqchart_core::internal::topology::{HTTP_PORT, RAFT_PORT};
 use serde_json::{Value, json};
 
 use crate::Manifest;

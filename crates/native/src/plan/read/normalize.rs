@@ -6,12 +6,14 @@
 use std::collections::{HashMap, HashSet};
 
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
+use rqchart_core::internal::plan::HasKind as _;
 use serde_json::{Map, Value, json};
 
 use super::defaults;
 use super::last_applied::{LAST_APPLIED, last_applied, managed_parts, restore_dropped, was_applied};
 use super::owners::has_helm_mark;
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt, StatefulSetView};
 use crate::objects::{by_identity, with_object};
 use crate::releases::running::is_database;

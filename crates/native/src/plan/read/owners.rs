@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use rqchart_core::plan::{Context, GitOps, HelmRelease};
+use rqchart_core::internal::plan::{Context, GitOps, HelmRelease};
 use serde_json::Value;
 
 use crate::Manifest;

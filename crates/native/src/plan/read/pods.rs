@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use rqchart_core::rqlited::is_true;
-use rqchart_core::rules::is_reserved_argument;
-use rqchart_core::topology::{Probe, flag_name, lies_in};
+use rqchart_core::internal::rqlited::is_true;
+use rqchart_core::internal::rules::is_reserved_argument;
+use rqchart_core::internal::topology::{Probe, flag_name, lies_in};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

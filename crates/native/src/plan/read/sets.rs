@@ -3,7 +3,8 @@
 use std::collections::{HashMap, HashSet};
 
 use rqchart_core::internal::flag_value;
-use rqchart_core::plan::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
 
 use crate::Manifest;
 use crate::objects::command_line::CommandLine;

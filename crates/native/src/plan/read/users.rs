@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rqchart_core::internal::password_key;
-use rqchart_core::topology::BACKUP_USER;
+use rqchart_core::internal::topology::BACKUP_USER;
 use serde_json::Value;
 
 use crate::Manifest;

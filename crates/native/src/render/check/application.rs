@@ -9,6 +9,7 @@ use super::finished::{Finished, by_namespace};
 use super::outside::{Outside, TargetCluster};
 use super::{Operation, hooks, images, issuers};
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 
 /// Returns the findings that the application adds to all `manifests` of a release. The path of each of its objects is a number.
 pub(crate) fn application_findings(manifests: &[Manifest], topology: &Topology, operation: Operation) -> Vec<Finding> {

@@ -3,13 +3,15 @@
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::FindingExt as _;
 use rqchart_core::diagnostic::{Code, Finding, Severity};
+use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::plan::ObjectRef;
 
 use super::outside::Outside;
 use crate::findings::with_field;
 use crate::objects::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::index::Index;
 use crate::objects::workloads::Workloads;
 use crate::releases::roles::Roles;

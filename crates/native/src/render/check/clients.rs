@@ -1,12 +1,13 @@
 //! Checks that the network policies let a release's own application reach its database.
 
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::topology::{HTTP_PORT, Topology};
+use rqchart_core::internal::topology::{HTTP_PORT, Topology};
 use serde_json::{Value, json};
 
 use super::checker::{Checker, ObjectFinding};
 use super::policies::{has_peer, has_port};
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt as _, PodView};
 use crate::objects::{has_host, used_objects};
 use crate::releases::roles::ObjectRole;

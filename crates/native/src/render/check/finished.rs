@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use rqchart_core::diagnostic::{Code, Finding};
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::schema;
+use rqchart_core::internal::topology::OPTIONAL_APIS;
 use rqchart_core::release::ApiVersions;
-use rqchart_core::schema;
-use rqchart_core::topology::OPTIONAL_APIS;
 
 use super::checker::{Checker, ObjectFinding};
 use super::outside::{Outside, TargetCluster};
@@ -33,8 +34,12 @@ pub struct Finished {
     /// can be compared with those of the objects.
     pub has_release: bool,
     /// Where the releases among them upload their backups to.
-    #[doc(hidden)] // for the program
-    pub uploads: Vec<Upload>,
+    uploads: Vec<Upload>,
+}
+
+/// Takes the uploads of the releases that were checked.
+pub fn take_uploads(finished: &mut Finished) -> Vec<Upload> {
+    std::mem::take(&mut finished.uploads)
 }
 
 /// Checks finished manifests that are applied together. Each file has a name and a text.

@@ -1,6 +1,6 @@
 //! Checks the command line of rqlited in finished manifests.
 
-use rqchart_core::rules::check_command_line;
+use rqchart_core::internal::rules::check_command_line;
 
 use super::checker::{Checker, ObjectFinding};
 use crate::objects::Manifest;

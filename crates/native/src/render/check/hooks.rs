@@ -1,9 +1,9 @@
 //! Checks the annotations of Helm's hooks, and warns of hooks that another tool runs at the wrong time.
 
-use rqchart_core::diagnostic::FindingExt as _;
 use rqchart_core::diagnostic::{Code, Finding, Rule};
-use rqchart_core::manual::MANUAL;
-use rqchart_core::rules::elsewhere::{HOOK_ANNOTATION, HOOK_IN_OTHER_TOOL};
+use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::manual::MANUAL;
+use rqchart_core::internal::rules::elsewhere::{HOOK_ANNOTATION, HOOK_IN_OTHER_TOOL};
 
 use crate::Manifest;
 use crate::objects::hook::{EVENTS, Hook, KNOWN_EVENTS, KNOWN_POLICIES, POLICIES, WEIGHT};

@@ -1,8 +1,8 @@
 //! Checks the images of containers. The API server accepts any text there, and the pods then wait with `InvalidImageName`.
 
-use rqchart_core::diagnostic::FindingExt as _;
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::rules::elsewhere::INVALID_IMAGE;
+use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::rules::elsewhere::INVALID_IMAGE;
 
 use crate::Manifest;
 use crate::objects::image::Image;

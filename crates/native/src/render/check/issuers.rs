@@ -3,8 +3,8 @@
 use std::collections::{HashMap, HashSet};
 
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::manual::MANUAL;
-use rqchart_core::rules::elsewhere::UNUSABLE_ISSUER;
+use rqchart_core::internal::manual::MANUAL;
+use rqchart_core::internal::rules::elsewhere::UNUSABLE_ISSUER;
 
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
 use crate::objects::{Manifest, needed_objects};

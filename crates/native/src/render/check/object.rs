@@ -3,15 +3,17 @@
 use std::collections::BTreeMap;
 
 use rqchart_core::diagnostic::Code;
-use rqchart_core::diagnostic::FindingExt as _;
-use rqchart_core::rules::{exposes_database, open_entrance};
-use rqchart_core::schema;
+use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::rules::{exposes_database, open_entrance};
+use rqchart_core::internal::schema;
 use rqchart_core::topology::Topology;
 use serde_json::Value;
 
 use super::checker::{Checker, ObjectFinding};
 use crate::findings::with_field;
 use crate::objects::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::{PodView, map};
 
 /// [`Finding::field`] of the error about an object's namespace.

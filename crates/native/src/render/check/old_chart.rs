@@ -1,10 +1,12 @@
 //! Finds settings that a copy of an older chart ignores. Its templates still render, so nothing else would notice.
 
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::rules::elsewhere::OLD_CHART;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::rules::elsewhere::OLD_CHART;
 use rqchart_core::topology::Topology;
 
 use crate::objects::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt as _, PodView};
 use crate::releases::database_workloads::is_backup_job;
 

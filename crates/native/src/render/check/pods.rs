@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rqchart_core::diagnostic::Code;
+use rqchart_core::internal::plan::HasKind as _;
 use serde_json::Value;
 
 use super::checker::Checker;

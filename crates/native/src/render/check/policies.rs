@@ -1,7 +1,7 @@
 //! Checks that the network policies in finished manifests let the nodes of a cluster reach each other.
 
 use rqchart_core::diagnostic::Code;
-use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
+use rqchart_core::internal::topology::{HTTP_PORT, RAFT_PORT};
 use serde_json::{Value, json};
 
 use super::checker::Checker;

@@ -2,11 +2,13 @@
 //! namespace or sets `replicas`, but doesn't know the same names and numbers inside of texts.
 
 use rqchart_core::diagnostic::Code;
+use rqchart_core::internal::plan::HasKind as _;
 use serde_json::Value;
 
 use super::checker::Checker;
 use super::outside::Outside;
 use crate::objects::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt as _, list, text};
 
 impl Checker<'_> {

@@ -1,12 +1,13 @@
 //! Checks of objects that select pods by labels: Services, disruption budgets, network policies.
 
 use rqchart_core::diagnostic::Code;
-use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
+use rqchart_core::internal::topology::{HTTP_PORT, RAFT_PORT};
 use serde_json::Value;
 
 use super::checker::Checker;
 use super::outside::Outside;
 use crate::objects::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView, Selector, has_labels, list, map, text};
 use crate::objects::workloads::{ADDED_TO_PODS, pod_labels};
 use crate::releases::roles::ObjectRole;

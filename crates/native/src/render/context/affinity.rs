@@ -1,6 +1,6 @@
 //! The affinity of a StatefulSet's pods, with Kubernetes' field names.
 
-use rqchart_core::topology::Scheduling;
+use rqchart_core::internal::topology::Scheduling;
 use serde_json::{Map, Value, json};
 
 use super::StringMap;

@@ -1,7 +1,7 @@
 //! What templates see of backups.
 
+use rqchart_core::internal::topology;
 use rqchart_core::settings::JobResources;
-use rqchart_core::topology;
 use serde::Serialize;
 
 #[derive(Debug, Serialize)]

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use rqchart_core::internal::helper_mount;
+use rqchart_core::internal::topology::{self, MEMBER_USER, Mount, Surroundings, Topology, VolumeMount};
 use rqchart_core::settings::{
     self, ContainerSecurity, JobResources, Labels, NamedObject, PodSecurity, PullPolicy, Toleration,
 };
-use rqchart_core::topology::{self, MEMBER_USER, Mount, Surroundings, Topology, VolumeMount};
 use serde::Serialize;
 use serde_json::{Value, json};
 

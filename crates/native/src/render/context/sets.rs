@@ -2,11 +2,11 @@
 
 use std::borrow::Cow;
 
-use rqchart_core::settings::{Container, EvictionPolicy, Formation, UpdateStrategy};
-use rqchart_core::topology::{
+use rqchart_core::internal::topology::{
     self, Autoscaler, Families, Mount, PerPodService, Pod, PodSet, PodVolume, Service, SideCar, Storage, Topology,
     VolumeMount,
 };
+use rqchart_core::settings::{Container, EvictionPolicy, Formation, UpdateStrategy};
 use serde::Serialize;
 use serde_json::Value;
 

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::slice::from_ref;
 
+use rqchart_core::internal::plan::HasKind as _;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 

@@ -1,7 +1,7 @@
 //! Visits the chart's own values.
 
-use rqchart_core::diagnostic::pointer;
 use rqchart_core::internal::CUSTOM;
+use rqchart_core::internal::diagnostic::pointer;
 use serde_json::Value;
 
 /// Calls a function for each value below `custom`, with its JSON pointer. A null in a list is left out, because it stays there.

@@ -2,15 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::diagnostic::{Code, Finding, printable};
 use rqchart_core::internal::CHART_KEY;
-use rqchart_core::manual::MANUAL;
-use rqchart_core::rules::elsewhere::{
+use rqchart_core::internal::diagnostic::{Code, Finding, printable};
+use rqchart_core::internal::manual::MANUAL;
+use rqchart_core::internal::rules::elsewhere::{
     CHART_DEPENDENCIES, IGNORED_CHART_FIELD, OUTDATED_SCRIPTS, UNUSED_CONDITION, UNUSED_FILE,
 };
 
 use super::tags::{self, PartKind};
 use super::writing::reserved::SHARED_TEMPLATE;
+use crate::chart::ChartExt as _;
 use crate::chart::helm::PIPELINE;
 use crate::chart::{Chart, NamedChart, SUBCHARTS, Unused, condition, embedded_file, released};
 use crate::render::CHART_FILE;

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use rqchart_core::diagnostic::closest;
+use rqchart_core::internal::diagnostic::closest;
 use tera::{Error, Kwargs, State, Tera, TeraResult, Value};
 
 use super::checksum;

@@ -1,6 +1,6 @@
 //! Says what to write for the expressions and functions of Helm's templates.
 
-use rqchart_core::manual::MANUAL;
+use rqchart_core::internal::manual::MANUAL;
 
 use super::tags::{self, Part, PartKind};
 

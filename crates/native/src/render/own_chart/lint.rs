@@ -17,9 +17,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
-use rqchart_core::diagnostic::FindingExt as _;
 use rqchart_core::diagnostic::{Code, Finding, Rule, Severity};
 use rqchart_core::internal::CustomSchema;
+use rqchart_core::internal::diagnostic::FindingExt as _;
 
 use super::tags::Part;
 use super::writing::Pass;

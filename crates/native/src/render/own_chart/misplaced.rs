@@ -1,9 +1,9 @@
 //! Finds a chart's own values that are written as in Helm, without the key `custom`.
 
-use rqchart_core::diagnostic::FindingExt as _;
-use rqchart_core::diagnostic::{Code, Correction, Finding, dotted};
+use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::diagnostic::{Code, Correction, Finding, dotted};
+use rqchart_core::internal::schema::Reference;
 use rqchart_core::internal::{CUSTOM, CustomSchema};
-use rqchart_core::schema::Reference;
 use serde_json::Value;
 
 /// Gives such unknown keys the correction that moves them. A setting with a similar name would change the database instead.

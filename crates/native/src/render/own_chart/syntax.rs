@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use rqchart_core::diagnostic::Location;
-use rqchart_core::manual::MANUAL;
+use rqchart_core::internal::manual::MANUAL;
 
 use super::helm;
 use super::tags::{self, Part, PartKind};

@@ -5,8 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-use rqchart_core::internal::CUSTOM;
-use rqchart_core::kinds;
+use rqchart_core::internal::{CUSTOM, kinds};
 use rqchart_core::release::{ApiVersions, ChartInfo, KubeVersion};
 use rqchart_core::settings::Text;
 use rqchart_core::topology::Topology;

@@ -8,8 +8,8 @@ mod container;
 
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::FindingExt as _;
-use rqchart_core::diagnostic::{Code, Finding, Severity, is_within};
+use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::diagnostic::{Code, Finding, Severity, is_within};
 use rqchart_core::settings::{Patch, Text};
 use rqchart_core::topology::Topology;
 use serde_json::Value;

@@ -2,7 +2,7 @@
 //!
 //! Kubernetes defines the merge keys in its types. The few lists that have one are listed here, by field name.
 
-use rqchart_core::diagnostic::pointer;
+use rqchart_core::internal::diagnostic::pointer;
 use rqchart_core::settings::Object;
 use serde_json::Value;
 

@@ -1,6 +1,6 @@
 //! JSON patches (RFC 6902).
 
-use rqchart_core::diagnostic::pointer_keys;
+use rqchart_core::internal::diagnostic::pointer_keys;
 use rqchart_core::settings::{JsonOp, JsonOperation};
 use serde_json::Value;
 

@@ -1,6 +1,6 @@
 //! Changes of parsed values: what an edited text must mean, and the small steps that lead there.
 
-use rqchart_core::diagnostic::{dotted, pointer, pointer_keys};
+use rqchart_core::internal::diagnostic::{dotted, pointer, pointer_keys};
 use serde_json::{Map, Value};
 
 use super::refusal::Refusal;

@@ -1,6 +1,6 @@
 //! Finds the comments around each key of a values file.
 
-use rqchart_core::diagnostic::pointer;
+use rqchart_core::internal::diagnostic::pointer;
 use schemars::JsonSchema;
 use serde::Serialize;
 

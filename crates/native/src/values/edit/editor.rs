@@ -7,7 +7,7 @@ mod remove;
 
 use std::ops::Range;
 
-use rqchart_core::diagnostic::dotted;
+use rqchart_core::internal::diagnostic::dotted;
 use rqchart_yaml::writer::has_children;
 use serde_json::Value;
 

@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use rqchart_core::diagnostic::dotted;
+use rqchart_core::internal::diagnostic::dotted;
 use rqchart_yaml::writer;
 use serde_json::Value;
 
@@ -25,7 +25,7 @@ use crate::values::Merged;
 /// # Example
 ///
 /// ```
-/// # use rqchart::values::move_then;
+/// # use rqchart::internal::values::move_then;
 /// let text = "list:\n  - a # one\n  - b\nlabels: { team: x } # ours\n";
 /// let moved = move_then("", text, "/list/1", "0", |text, _| text.to_owned())?;
 /// assert_eq!(moved, "list:\n  - b\n  - a # one\nlabels: { team: x } # ours\n");

@@ -1,6 +1,7 @@
 use serde_json::json;
 
-use crate::values::{Layer, Merged, merge, set_file_paths};
+use crate::values::set_file::set_file_paths;
+use crate::values::{Layer, Merged, merge};
 
 fn set(argument: &str) -> Merged<'_> {
     merge(&[Layer::Set(argument)])

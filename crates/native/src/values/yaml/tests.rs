@@ -215,7 +215,7 @@ fn long_keys_can_be_read_back() {
     for key in keys.iter().flat_map(|key| [key.clone(), format!("{key} é"), format!("{key}\n")]) {
         for value in [serde_json::json!(1), serde_json::json!({ "a": [1] }), serde_json::json!("x\ny\n")] {
             for object in [serde_json::json!({ &key: value, "z": 1 }), serde_json::json!([{ &key: value, "z": 1 }])] {
-                let text = crate::yaml_document(&serde_json::json!({ "a": object }));
+                let text = rqchart_yaml::writer::document(&serde_json::json!({ "a": object }));
                 let read = crate::values::file("t", text.as_bytes());
                 assert_eq!(read.findings(), [], "{}", key.len());
                 assert_eq!(read.values()["a"], object);

@@ -1,6 +1,9 @@
 //! The files of an exported site: those of the page, with the chart's package, name and description.
 
-use rqchart::{Chart, link};
+use rqchart::Chart;
+use rqchart::internal::chart::ChartExt as _;
+use rqchart::internal::chart::ChartSchemaExt as _;
+use rqchart::internal::link;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

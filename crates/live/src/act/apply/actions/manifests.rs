@@ -6,12 +6,14 @@ use futures_util::FutureExt as _;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::ownership::Standing;
 use rqchart::internal::parts::Parts;
+use rqchart::internal::plan::LAST_APPLIED;
 use rqchart::internal::views::{ObjectExt as _, ObjectView, named};
-use rqchart::plan::LAST_APPLIED;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::topology::OPTIONAL_APIS;
 use rqchart_core::plan::ObjectRef;
-use rqchart_core::topology::OPTIONAL_APIS;
 use serde_json::{Value, json};
 
 use crate::act::apply::run::Run;

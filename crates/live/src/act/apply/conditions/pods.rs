@@ -6,8 +6,8 @@ use std::time::Duration;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
+use rqchart::internal::plan::{scripts_of, unready_reason};
 use rqchart::internal::views::{ContainerStatus, ObjectExt as _, items};
-use rqchart::plan::{scripts_of, unready_reason};
 
 use crate::act::apply::run::Run;
 use crate::connect::kubernetes::{has_init_sql, ordinal, runs_rqlite};

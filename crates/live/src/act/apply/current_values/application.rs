@@ -1,8 +1,8 @@
 //! Reuses values after a run whose database has changed, but not its application.
 
 use rqchart::internal::parts::Parts;
+use rqchart::internal::plan::differences;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::plan::differences;
 use rqchart::values::Layer;
 use rqchart::{Chart, Manifest, Renderer, Target};
 

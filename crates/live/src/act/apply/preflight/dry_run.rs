@@ -4,6 +4,7 @@ use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::{Namespace, PersistentVolumeClaim};
 use rqchart::Manifest;
 use rqchart::internal::parts::uses;
+use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::plan::{Action, Fate};
 
 use super::Report;

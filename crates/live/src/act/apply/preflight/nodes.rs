@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart_core::plan::{Fate, Set};
+use rqchart_core::internal::plan::{Fate, Set};
 
 use super::Report;
 use super::spread::Choices;
@@ -35,7 +35,7 @@ impl Cluster {
         }
         let restarts = |pod: &Manifest| change.plan.restarts.iter().any(|it| it.pod == pod.name);
         let staying: Vec<_> = change.found.pods.iter().filter(|pod| !restarts(pod)).collect();
-        let state = rqchart::plan::state(&change.desired.objects);
+        let state = rqchart::internal::plan::state(&change.desired.objects);
         for set in of_kind(&change.desired.objects, "StatefulSet") {
             let voters = state.sets.iter().find(|it| it.name == set.name).map_or(0, Set::voting);
             let is_new = change.change_of(set) == Some(Fate::Added);

@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use futures_util::future::try_join_all;
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt;
-use rqchart_core::kinds;
+use rqchart_core::internal::kinds;
+use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::plan::{Action, Condition};
 
 use super::Report;

@@ -2,11 +2,13 @@
 
 use futures_util::future::join_all;
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{Hook, Parts, is_workload, uses};
+use rqchart::internal::plan::inventory::api_version;
+use rqchart::internal::requirements::{self, Requirement};
 use rqchart::internal::views::{ObjectExt as _, PodView};
-use rqchart::plan::inventory::api_version;
-use rqchart::requirements::{self, Requirement};
-use rqchart_core::kinds;
+use rqchart_core::internal::kinds;
+use rqchart_core::internal::plan::HasKind as _;
 use serde_json::Value;
 
 use super::Report;

@@ -2,7 +2,7 @@
 
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart_core::capacity::size_text;
+use rqchart_core::internal::capacity::size_text;
 
 use super::Report;
 use crate::connect::cluster::Cluster;

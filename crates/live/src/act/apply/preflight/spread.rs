@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart_core::quorum::tolerated_losses;
+use rqchart_core::internal::quorum::tolerated_losses;
 
 use crate::act::apply::stranded_pods::{Infrastructure, location};
 use crate::observe::scheduler::{HOSTNAME, ZONE, exclusive_keys, misfit, reaches};

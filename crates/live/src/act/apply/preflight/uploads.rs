@@ -1,9 +1,10 @@
 //! Checks that the release doesn't begin to overwrite the upload of another one, such as the original of a clone.
 
 use rqchart::Manifest;
+use rqchart::internal::plan::LAST_APPLIED;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart::internal::{Uploader, restored_object, uploaders};
-use rqchart::plan::LAST_APPLIED;
+use rqchart_core::internal::plan::HasKind as _;
 use serde_json::Value;
 
 use super::Report;

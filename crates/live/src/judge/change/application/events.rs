@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use rqchart::Manifest;
 use rqchart::internal::parts::{Hook, uses};
+use rqchart::internal::plan::LAST_APPLIED;
 use rqchart::internal::views::{ObjectExt as _, entries};
-use rqchart::plan::LAST_APPLIED;
 use rqchart_core::plan::Plan;
 use serde_json::Value;
 

@@ -1,8 +1,10 @@
 //! Decides what follows when a step of the application has failed: a revert, or advice.
 
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{Parts, PasswordChange, uses};
-use rqchart::plan::differences;
+use rqchart::internal::plan::differences;
+use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::plan::{Action, ObjectChange, ObjectRef};
 
 use super::with_application_of;

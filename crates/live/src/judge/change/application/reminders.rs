@@ -1,9 +1,11 @@
 //! Finds why an application may not serve although it has gone back.
 
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::Parts;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart_core::plan::{ConsequenceKind, Plan, quoted};
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::{ConsequenceKind, Plan, quoted};
 
 use crate::connect::commands::Commands;
 use crate::observe::inventory::Inventory;

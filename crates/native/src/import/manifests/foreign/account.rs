@@ -1,6 +1,6 @@
 //! Lists what the old cluster has, and the rendered release doesn't.
 
-use rqchart_core::topology::flag_name;
+use rqchart_core::internal::topology::flag_name;
 use serde_json::Value;
 
 use super::cluster::{OldCluster, Pool, related};

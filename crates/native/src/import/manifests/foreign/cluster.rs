@@ -1,10 +1,12 @@
 //! Finds the parts of a cluster that this chart hasn't rendered.
 
-use rqchart_core::plan::is_rqlite_image;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::is_rqlite_image;
 use serde_json::Value;
 
 use super::disk::Disk;
 use crate::import::rename_data_volume;
+use crate::objects::ManifestExt as _;
 use crate::objects::command_line::CommandLine;
 use crate::objects::used_objects;
 use crate::objects::views::{ObjectExt as _, Selector, has_labels, map};

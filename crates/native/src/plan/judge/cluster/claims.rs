@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
+use rqchart_core::internal::plan::{Concern, ConsequenceKind, Remedy};
 
 use super::{Observation, RunningSet, listed, reference, shortened};
 use crate::Manifest;

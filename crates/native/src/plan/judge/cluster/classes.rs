@@ -3,7 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::{Concern, ConsequenceKind, Remedy};
 
 use super::claims::is_smaller;
 use super::{Observation, reference, sets, shortened};

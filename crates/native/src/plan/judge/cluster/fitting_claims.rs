@@ -3,6 +3,7 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
+use rqchart_core::internal::plan::FieldChangeExt as _;
 use rqchart_core::internal::{ChangedField, ClaimField};
 
 use super::claims::is_smaller;
@@ -30,13 +31,11 @@ pub(in crate::plan::judge) fn mark_fitting_claims(sides: &Sides<'_>, objects: &m
                     continue;
                 }
                 let fitting = claims.iter().filter(|(_, claim)| fits(claim.as_claim(), new, &field, *default));
-                change.fitting_pods = fitting.map(|(ordinal, _)| *ordinal).collect();
+                let pods: Vec<_> = fitting.map(|(ordinal, _)| *ordinal).collect();
                 // Claims that weren't read are taken to be like their template.
-                change.fits_claims = if claims.is_empty() {
-                    fits(old, new, &field, *default)
-                } else {
-                    change.fitting_pods.len() == claims.len()
-                };
+                let are_all =
+                    if claims.is_empty() { fits(old, new, &field, *default) } else { pods.len() == claims.len() };
+                change.set_fitting(pods, are_all);
             }
         }
     }

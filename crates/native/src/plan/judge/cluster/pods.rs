@@ -1,7 +1,7 @@
 //! Pods that aren't Ready, and the quorum that may be lost with them.
 
-use rqchart_core::plan::{Concern, ConsequenceKind, Remedy, SetRole};
-use rqchart_core::quorum::majority;
+use rqchart_core::internal::plan::{Concern, ConsequenceKind, Remedy, SetRole};
+use rqchart_core::internal::quorum::majority;
 
 use super::{Observation, RunningSet, Series, listed, reference};
 use crate::objects::views::ObjectExt as _;

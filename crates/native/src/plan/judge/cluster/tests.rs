@@ -1,4 +1,4 @@
-use rqchart_core::plan::{ConsequenceKind as Kind, Remedy};
+use rqchart_core::internal::plan::{ConsequenceKind as Kind, Remedy};
 use serde_json::{Value, json};
 
 use super::*;

@@ -1,8 +1,8 @@
 //! Judges ConfigMaps and Secrets, and the users in them.
 
 use rqchart_core::internal::POD_USERS;
+use rqchart_core::internal::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, checksum};
 use rqchart_core::plan::ConsequenceKind::{PasswordChange, StillUsed, WritePause};
-use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, checksum};
 
 use super::{Effect, Field, harmless_if, rule, unprotected};
 use crate::objects::views::{ObjectExt as _, PodView};

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use rqchart_core::internal::rqlited::{Flag, is_true};
+use rqchart_core::internal::rules::is_reserved_argument;
+use rqchart_core::internal::topology::{MEMBER_USER, flag_name};
 use rqchart_core::plan::ConsequenceKind::{AuthChange, ClientTlsChange, NodeTlsChange, RowsDiverge, UnsupportedChange};
-use rqchart_core::rqlited::{Flag, is_true};
-use rqchart_core::rules::is_reserved_argument;
 use rqchart_core::settings::Duration;
-use rqchart_core::topology::{MEMBER_USER, flag_name};
 use serde_json::Value;
 
 use super::{Effect, Field, harmless_if, rule, unprotected};

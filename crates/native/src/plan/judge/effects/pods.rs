@@ -1,12 +1,12 @@
 //! Judges fields of pods and their containers.
 
 use rqchart_core::internal::MIN_SCRIPT_TIMEOUT;
+use rqchart_core::internal::plan::Hazard;
+use rqchart_core::internal::topology::{HTTP_PORT, RAFT_PORT};
 use rqchart_core::plan::ConsequenceKind::{
     AuthChange, ClientTlsChange, DigestUnchanged, Downgrade, ImmutableField, MajorUpgrade, StricterPlacement,
     UnknownVersion, UpgradeSkips, UserChange, VersionChange,
 };
-use rqchart_core::plan::Hazard;
-use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
 use serde_json::{Value, json};
 
 use super::{Effect, Field, harmless_if, rule};

@@ -1,7 +1,7 @@
 //! Judges network policies by the connections that they allow.
 
+use rqchart_core::internal::topology::HTTP_PORT;
 use rqchart_core::plan::ConsequenceKind::Exposed;
-use rqchart_core::topology::HTTP_PORT;
 
 use super::{Effect, Field, harmless_if, unprotected};
 use crate::objects::views::{ContainerView, PodView, item_set};

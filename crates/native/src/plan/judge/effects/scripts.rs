@@ -1,10 +1,10 @@
 //! Judges the ConfigMap of the pods' scripts.
 
+use rqchart_core::internal::topology::checksum;
 use rqchart_core::plan::ConsequenceKind::{
     InitSqlIgnored, OlderScripts, Recovery, RecoveryWhileStopped, ScriptsChange,
 };
 use rqchart_core::settings::DnsLabel;
-use rqchart_core::topology::checksum;
 use serde_json::Value;
 
 use super::{Effect, Field, harmless_if, rule};

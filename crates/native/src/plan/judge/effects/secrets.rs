@@ -1,8 +1,8 @@
 //! Judges the volumes with users and certificates. The plan can't see what another Secret contains.
 
 use rqchart_core::internal::password_key;
+use rqchart_core::internal::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
 use rqchart_core::plan::ConsequenceKind::{AuthChange, CaChange, ClientTlsChange, NodeTlsChange, ProtectionRemoved};
-use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
 use serde_json::{Value, json};
 
 use super::{Effect, Field, rule, unprotected};

@@ -1,14 +1,15 @@
 //! Judges StatefulSets, and the objects that scale and protect them.
 
+use rqchart_core::internal::quorum::tolerated_losses;
 use rqchart_core::plan::ConsequenceKind::{
     BecomesEphemeral, DataLost, DisksStartEmpty, JoinWithChange, MembersStay, RetentionDeletes, RetentionKeeps,
     ScaleIn, ScaleInLosesQuorum, ScaleInWithRestart, ScaleOut, UnsupportedChange, WritePause,
 };
-use rqchart_core::quorum::tolerated_losses;
 use serde_json::Value;
 
 use super::{Effect, Field, harmless_if, pods, rule, unprotected};
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
 
 fn is_readers(field: &Field<'_>, set: &Manifest) -> bool {

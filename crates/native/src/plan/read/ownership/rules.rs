@@ -1,10 +1,12 @@
 //! The rules for one object. The strongest evidence comes first: a StatefulSet that runs, a mark, a creator, and then labels.
 
-use rqchart_core::plan::GitOps;
+use rqchart_core::internal::plan::GitOps;
+use rqchart_core::internal::plan::HasKind as _;
 
 use super::database::Database;
 use super::{Neighbour, OWNER, Ownership, REVISION_OF, Standing, is_same};
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::used_objects;
 use crate::objects::views::ObjectExt as _;
 use crate::plan::read::inventory::{is_claim_of, ownership, was_applied_by_rqchart};

@@ -2,7 +2,7 @@
 //!
 //! Values come from other people than the chart. So this isn't Tera: it runs nothing, and knows no variable with a password.
 
-use rqchart_core::diagnostic::closest;
+use rqchart_core::internal::diagnostic::closest;
 use tera::value::{Key, Map};
 use tera::{Error, Kwargs, State, TeraResult, Value};
 

@@ -1,7 +1,7 @@
 //! Finds lines that render, but give another result than the same line in Helm.
 
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::rules::elsewhere::HELM_MEANING;
+use rqchart_core::internal::rules::elsewhere::HELM_MEANING;
 use saphyr_parser::ScalarStyle;
 
 use super::{MAX_FINDINGS, Remark, Scalar, warning};

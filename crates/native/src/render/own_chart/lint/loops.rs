@@ -1,10 +1,11 @@
 //! Finds a `set` in a loop whose variable is read after the loop. Tera drops the variable at the end of each iteration.
 
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::rules::elsewhere::SET_IN_LOOP;
+use rqchart_core::internal::rules::elsewhere::SET_IN_LOOP;
 
 use super::{MAX_FINDINGS, warning};
 use crate::Chart;
+use crate::chart::ChartExt as _;
 use crate::render::own_chart::tags::{Part, PartKind};
 use crate::render::own_chart::writing::hint_for_set_in_loop;
 use crate::render::own_chart::writing::names::{Binding, Names};

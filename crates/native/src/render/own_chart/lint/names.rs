@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::diagnostic::{closest, printable};
+use rqchart_core::internal::diagnostic::{closest, printable};
+use rqchart_core::internal::rules::elsewhere::MISSING_VALUE;
 use rqchart_core::internal::{CUSTOM, CustomSchema};
-use rqchart_core::rules::elsewhere::MISSING_VALUE;
 
 use super::Remark;
 use crate::render::Job;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use rqchart_core::diagnostic::Severity;
-use rqchart_core::rules::elsewhere::QUOTES_IN_TEXT;
+use rqchart_core::internal::rules::elsewhere::QUOTES_IN_TEXT;
 use saphyr_parser::ScalarStyle;
 
 use super::{Remark, Scalar};

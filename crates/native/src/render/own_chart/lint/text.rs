@@ -1,6 +1,6 @@
 //! Finds values whose exact text has an effect that the author doesn't expect.
 
-use rqchart_core::rules::elsewhere::JOINED_VALUE;
+use rqchart_core::internal::rules::elsewhere::JOINED_VALUE;
 use saphyr_parser::ScalarStyle;
 
 use super::{Remark, Scalar};

@@ -4,7 +4,7 @@
 
 use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::internal::CUSTOM;
-use rqchart_core::rules::elsewhere::HELM_TEMPLATE;
+use rqchart_core::internal::rules::elsewhere::HELM_TEMPLATE;
 
 use super::{MAX_FINDINGS, entries};
 use crate::render::Job;

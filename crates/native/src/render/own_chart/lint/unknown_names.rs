@@ -2,14 +2,16 @@
 //!
 //! It reads the text of the templates, so it also finds them in branches that these values don't render.
 
-use rqchart_core::diagnostic::{Finding, closest, pointer};
+use rqchart_core::internal::diagnostic::{Finding, closest, pointer};
+use rqchart_core::internal::manual::MANUAL;
+use rqchart_core::internal::rules::elsewhere::UNKNOWN_NAME;
 use rqchart_core::internal::{CUSTOM, CustomSchema};
-use rqchart_core::manual::MANUAL;
-use rqchart_core::rules::elsewhere::UNKNOWN_NAME;
 use serde_json::Value;
 use tera::value::Map;
 
 use super::{MAX_FINDINGS, warning};
+use crate::chart::ChartExt as _;
+use crate::chart::ChartSchemaExt as _;
 use crate::chart::condition;
 use crate::render::Job;
 use crate::render::own_chart::tags::{Part, PartKind};

@@ -3,14 +3,15 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::FindingExt as _;
-use rqchart_core::diagnostic::{Code, Finding, Location, Rule, dotted, pointer_keys};
+use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::diagnostic::{Code, Finding, Location, Rule, dotted, pointer_keys};
+use rqchart_core::internal::rules::elsewhere::{DROPPED_KEY, LOST_DIGITS, REMOVED_DEFAULTS};
 use rqchart_core::internal::{CUSTOM, CustomSchema};
-use rqchart_core::rules::elsewhere::{DROPPED_KEY, LOST_DIGITS, REMOVED_DEFAULTS};
 use serde_json::Value;
 
 use super::MAX_FINDINGS;
 use crate::Chart;
+use crate::chart::ChartExt as _;
 use crate::render::own_chart::custom::visit;
 use crate::render::own_chart::writing::names::Names;
 use crate::values::Merged;

@@ -1,7 +1,7 @@
 //! Prepares an error of Tera for people: it quotes the author's text instead of the rewritten one, and shows no values.
 
 use rqchart_core::internal::hide_texts;
-use rqchart_core::schema::Reference;
+use rqchart_core::internal::schema::Reference;
 use tera::ErrorKind;
 
 use super::rewrite::{Insertion, Rewriting};

@@ -1,7 +1,7 @@
 //! Names the value for which `tpl` has failed. The filter itself only gets a text, and doesn't know where that comes from.
 
-use rqchart_core::diagnostic::{dotted, pointer_keys, printable};
 use rqchart_core::internal::CUSTOM;
+use rqchart_core::internal::diagnostic::{dotted, pointer_keys, printable};
 
 use crate::Error;
 use crate::render::own_chart::custom;

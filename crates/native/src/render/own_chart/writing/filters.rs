@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use rqchart_core::diagnostic::closest;
+use rqchart_core::internal::diagnostic::closest;
 use rqchart_yaml::scanner;
 use saphyr_parser::Event;
 use tera::value::Key;

@@ -1,7 +1,7 @@
 //! The reasons why the value of an expression can't be written.
 
-use rqchart_core::diagnostic::printable;
-use rqchart_core::manual::MANUAL;
+use rqchart_core::internal::diagnostic::printable;
+use rqchart_core::internal::manual::MANUAL;
 use rqchart_yaml::writer::MAX_KEY;
 
 use super::names::{Binding, Names};

@@ -1,8 +1,8 @@
 //! Checks that the rqlite container still starts rqlited as the chart and the scripts expect.
 
-use rqchart_core::diagnostic::{Severity, dotted};
-use rqchart_core::rules;
-use rqchart_core::topology::{HTTP_PORT, PodSet, RAFT_PORT, Topology, flag_name, lies_in};
+use rqchart_core::internal::diagnostic::{Severity, dotted};
+use rqchart_core::internal::rules;
+use rqchart_core::internal::topology::{HTTP_PORT, PodSet, RAFT_PORT, Topology, flag_name, lies_in};
 use serde_json::Value;
 
 use super::{CONTAINERS, Violation};

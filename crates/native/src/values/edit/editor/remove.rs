@@ -1,6 +1,6 @@
 //! Removes entries of mappings and lists.
 
-use rqchart_core::diagnostic::dotted;
+use rqchart_core::internal::diagnostic::dotted;
 use serde_json::{Map, Value};
 
 use super::{Editor, check_alias};

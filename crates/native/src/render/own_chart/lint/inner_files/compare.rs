@@ -2,7 +2,7 @@
 
 use std::mem::discriminant;
 
-use rqchart_core::rules::elsewhere::VALUE_IN_FILE;
+use rqchart_core::internal::rules::elsewhere::VALUE_IN_FILE;
 use rqchart_yaml::scanner;
 use saphyr_parser::{Event, ScalarStyle};
 

@@ -4,9 +4,9 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use rqchart_core::diagnostic::FindingExt as _;
-use rqchart_core::diagnostic::{Code, Finding, pointer, printable};
-use rqchart_core::rules::elsewhere::INVALID_FILE;
+use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::diagnostic::{Code, Finding, pointer, printable};
+use rqchart_core::internal::rules::elsewhere::INVALID_FILE;
 use rqchart_yaml::scanner;
 use saphyr_parser::{Event, ScalarStyle};
 use serde_json::Value;

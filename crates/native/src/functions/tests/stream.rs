@@ -8,7 +8,7 @@ fn manifests(renderer: &Renderer) -> String {
     let target = Target { name: "rqdb".to_owned(), namespace: "db".to_owned(), ..Target::default() };
     let values = renderer.merge(&[Layer::Set("replicas=5")]);
     let rendering = Input { renderer, target: &target, values: &values }.run(crate::Operation::Render).unwrap();
-    crate::bundle::stream(&rendering.documents.iter().collect::<Vec<_>>(), "rqlite")
+    crate::render::bundle::stream(&rendering.documents.iter().collect::<Vec<_>>(), "rqlite")
 }
 
 #[test]

@@ -1,14 +1,15 @@
 //! What an application in the Kubernetes cluster needs to connect: its environment variables, and the CA.
 
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::quoted;
+use rqchart_yaml::writer;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::Client;
-use crate::install::users::{ADDRESS_KEY, client_keys};
+use crate::Manifest;
 use crate::objects::views::text;
-use crate::{Manifest, yaml_document};
+use crate::users::{ADDRESS_KEY, client_keys};
 
 /// The texts that connect an application in the release's namespace.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
@@ -50,7 +51,7 @@ pub fn application(manifests: &[Manifest], user: &str) -> Option<Application> {
         let (secret, namespace) = (quoted(secret), quoted(client.namespace));
         format!("kubectl get secret {secret} --namespace {namespace} -o go-template={template} > ca.crt\n")
     });
-    let env = yaml_document(&json!({ "env": env }));
+    let env = writer::document(&json!({ "env": env }));
     Some(Application { address, env, reads_users: from_secret.is_some(), fetch_ca })
 }
 

@@ -5,8 +5,9 @@ mod store;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rqchart_core::plan::quoted;
-use rqchart_core::topology::OPTIONAL_APIS;
+use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::plan::quoted;
+use rqchart_core::internal::topology::OPTIONAL_APIS;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
@@ -38,7 +39,7 @@ pub struct Requirement {
 /// # Example
 ///
 /// ```
-/// use rqchart::{objects, requirements};
+/// use rqchart::internal::{objects, requirements};
 ///
 /// let manifests = "\
 /// apiVersion: v1
@@ -143,14 +144,11 @@ const API: &str = "API";
 /// The key of a Secret with users. `rqchart users` creates such a Secret.
 const USERS_FILE: &str = "users.json";
 /// The purpose of a bucket for backups, and of its credentials.
-#[doc(hidden)] // for `status`
 pub const BACKUPS: &str = "backups";
 /// The purpose of the Secret with the encryption key.
-#[doc(hidden)]
 pub const ENCRYPTION: &str = "the key that encrypts backups. Keep its file outside of the cluster, too: nobody can read the \
                               backups without it. To read existing backups, use their key";
 /// The volume with the SQL of `initSql`. It is optional, because only a new cluster needs it.
-#[doc(hidden)] // for `apply`
 pub const FIRST_SQL_VOLUME: &str = "init-sql";
 const FIRST_SQL: &str = "the SQL that a new cluster starts with (initSql)";
 const RESTORE: &str = "the backup that the cluster starts with";

@@ -1,14 +1,14 @@
 //! Finds out whether the key `address` in the users' Secret leads to another release, as it does in a clone.
 
+use rqchart_core::internal::topology::HTTP_PORT;
 use rqchart_core::settings::DnsLabel;
-use rqchart_core::topology::HTTP_PORT;
 
 use super::Client;
 use crate::Manifest;
-use crate::install::users::ADDRESS_KEY;
 use crate::objects::views::{ObjectExt as _, entries, has_labels};
 use crate::releases::roles::{ObjectRole, Roles};
 use crate::uploads::file_text;
+use crate::users::ADDRESS_KEY;
 
 /// An address that may name a Service, but none of the release's own.
 #[derive(Debug, Clone)]

@@ -35,7 +35,7 @@ pub struct Replaced {
 /// # Example
 ///
 /// ```
-/// use rqchart::cluster::{Clusters, stream};
+/// use rqchart::internal::functions::{Clusters, stream};
 /// use rqchart::{Chart, Renderer};
 ///
 /// let renderer = Renderer::new(Chart::embedded())?;
@@ -51,7 +51,6 @@ pub fn replace(clusters: &Clusters<'_>, name: &str, text: &str) -> Result<Replac
 }
 
 /// Does the same as [`replace`], with the charts that the objects name.
-#[doc(hidden)] // for the program
 pub fn replace_with(clusters: &Clusters<'_>, name: &str, text: &str, load: &LoadChart<'_>) -> Result<Replaced, Error> {
     let mut replaced = Replaced { text: String::with_capacity(text.len()), clusters: Vec::new(), findings: Vec::new() };
     let mut copied = 0;

@@ -1,6 +1,6 @@
 //! Reads `RqliteCluster` objects. Their values are read as strictly as values files.
 
-use rqchart_core::diagnostic::{Code, Finding, closest, pointer};
+use rqchart_core::internal::diagnostic::{Code, Finding, closest, pointer};
 
 use super::{API_VERSION, KIND};
 use crate::findings::{hide_secrets, is_readable, locate, mark_free_text};

@@ -1,7 +1,7 @@
 //! Settings as parameters of an Argo CD plugin. Argo CD only knows text, so each value gets the type of its setting.
 
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::schema::{Reference, Setting};
+use rqchart_core::internal::schema::{Reference, Setting};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -28,7 +28,7 @@ pub struct Parameter {
 /// # Example
 ///
 /// ```
-/// use rqchart::cluster::parameters;
+/// use rqchart::internal::functions::parameters;
 /// let announced = parameters::announce(&serde_json::json!({ "replicas": 5 }));
 /// assert_eq!((&announced[0]["name"], &announced[0]["string"]), (&"replicas".into(), &"5".into()));
 /// ```
@@ -69,7 +69,7 @@ fn text(value: &Value) -> String {
 /// # Example
 ///
 /// ```
-/// use rqchart::cluster::parameters::{Parameter, values};
+/// use rqchart::internal::functions::parameters::{Parameter, values};
 /// let parameter = |name: &str, text: &str| {
 ///     Parameter { name: name.to_owned(), string: Some(text.to_owned()), ..Parameter::default() }
 /// };
@@ -90,7 +90,7 @@ pub fn values(parameters: &[Parameter]) -> Value {
             // The keys of labels and annotations may contain dots.
             let is_free = Reference::built_in().find(name).is_ok_and(|setting| setting.properties().next().is_none());
             if is_free {
-                let path = rqchart_core::diagnostic::pointer(&pointer(name), key);
+                let path = rqchart_core::internal::diagnostic::pointer(&pointer(name), key);
                 set_value(&mut values, &path, &text(value).into());
             } else {
                 set(&mut values, &format!("{name}.{key}"), &text(value));
@@ -168,5 +168,5 @@ fn leaves(reference: &Reference) -> Vec<Leaf<'_>> {
 
 /// Converts a path such as `storage.size` to a JSON pointer.
 fn pointer(path: &str) -> String {
-    path.split('.').fold(String::new(), |parent, key| rqchart_core::diagnostic::pointer(&parent, key))
+    path.split('.').fold(String::new(), |parent, key| rqchart_core::internal::diagnostic::pointer(&parent, key))
 }

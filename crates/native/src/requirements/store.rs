@@ -1,7 +1,7 @@
 //! The Secrets of scheduled backups that need more than a list of keys: that of an rclone store, and the encryption key.
 
-use rqchart_core::plan::quoted;
-use rqchart_core::rclone::{Backend, SECRET_FOLDER};
+use rqchart_core::internal::plan::quoted;
+use rqchart_core::internal::rclone::{Backend, SECRET_FOLDER};
 
 use crate::objects::views::{ContainerView, text};
 

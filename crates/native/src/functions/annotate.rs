@@ -1,6 +1,6 @@
 //! Adds annotations to rendered documents.
 
-use rqchart_core::diagnostic::pointer;
+use rqchart_core::internal::diagnostic::pointer;
 use rqchart_yaml::writer;
 use serde_json::{Map, Value};
 

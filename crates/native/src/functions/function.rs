@@ -42,7 +42,7 @@ pub struct Output {
 /// # Example
 ///
 /// ```
-/// use rqchart::cluster::{Clusters, function};
+/// use rqchart::internal::functions::{Clusters, function};
 /// use rqchart::{Chart, Renderer};
 ///
 /// let renderer = Renderer::new(Chart::embedded())?;
@@ -65,7 +65,6 @@ pub fn run(clusters: &Clusters<'_>, input: &str) -> Result<Output, Error> {
 }
 
 /// Does the same as [`run`], with the charts that the objects name.
-#[doc(hidden)] // for the program
 pub fn run_with(clusters: &Clusters<'_>, input: &str, load: &LoadChart<'_>) -> Result<Output, Error> {
     let Some(list) = ResourceList::read(input) else {
         let replaced = stream::replace_with(clusters, "<stdin>", input, load)?;

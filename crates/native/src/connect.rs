@@ -5,7 +5,7 @@ pub(crate) mod other_address;
 mod programs;
 
 use rqchart_core::internal::POD_USERS;
-use rqchart_core::plan::quoted;
+use rqchart_core::internal::plan::quoted;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
@@ -17,7 +17,6 @@ use crate::releases::database_workloads::is_backup_job;
 use crate::releases::roles::{ObjectRole, Roles};
 use crate::uploads::file_text;
 
-#[doc(hidden)] // for the page
 pub use application::{Application, application};
 
 /// A text to copy: a command, or a short program.
@@ -83,7 +82,7 @@ struct Client<'a> {
 ///
 /// ```
 /// let manifests = rqchart::render("", &rqchart::Target::new("rqdb", "db"))?;
-/// let snippets = rqchart::connect::snippets(&manifests.objects());
+/// let snippets = rqchart::internal::connect::snippets(&manifests.objects());
 /// assert!(snippets[0].text.starts_with("kubectl port-forward --namespace db service/rqdb-client 4001:4001"));
 /// # Ok::<(), rqchart::Findings>(())
 /// ```

@@ -26,6 +26,7 @@ use serde_json::Value;
 
 use crate::chart::{NamedChart, reference};
 use crate::findings::{has_error, is_readable};
+use crate::input::InputExt as _;
 use crate::values::{self, Layer};
 use crate::{Document, Error, Input, Operation, Renderer, Target};
 use object::{Envelope, ObjectText};
@@ -69,7 +70,6 @@ pub struct Clusters<'a> {
 }
 
 /// Prepares the chart that an object names. The inner error is a mistake in the object.
-#[doc(hidden)] // for the program
 pub type LoadChart<'a> = dyn Fn(&NamedChart) -> Result<Result<Renderer, Box<Finding>>, Error> + 'a;
 
 /// The result of [`Clusters::render`].
@@ -90,8 +90,7 @@ pub struct RenderedCluster {
 }
 
 impl RenderedCluster {
-    /// Returns what has rendered it.
-    #[doc(hidden)] // for the program
+    /// Returns the renderer of its chart.
     pub fn renderer(&self) -> &Renderer {
         &self.renderer
     }

@@ -1,8 +1,8 @@
 //! The Secret with users that `auth.existingSecret` names.
 
 use rqchart_core::internal::POD_USERS;
+use rqchart_core::internal::topology::UsersSecret;
 use rqchart_core::settings::Auth;
-use rqchart_core::topology::UsersSecret;
 use serde_json::{Value, json};
 
 /// Returns the manifest of a Secret with these users and with those of the pods.
@@ -22,7 +22,6 @@ pub fn secret(name: &str, namespace: Option<&str>, auth: &Auth) -> Value {
 }
 
 /// Returns the manifest of a Secret with some texts by key.
-#[doc(hidden)] // for the web page's engine
 pub fn opaque_secret(name: &str, namespace: Option<&str>, texts: &Value) -> Value {
     let mut metadata = json!({ "name": name });
     if let Some(namespace) = namespace {
@@ -32,14 +31,12 @@ pub fn opaque_secret(name: &str, namespace: Option<&str>, texts: &Value) -> Valu
 }
 
 /// The key with the URL of the client Service.
-#[doc(hidden)] // for the other crates
 pub const ADDRESS_KEY: &str = "address";
 
 /// Returns the keys for a user's name and password, which an application reads with `secretKeyRef`.
 ///
 /// Other keys of the Secret don't begin with `user.`. A character that a key can't have, or a dot, becomes a dot and its hexadecimal
 /// code. `None` for everybody, for the pods' own users, and for a name that is too long for a key.
-#[doc(hidden)] // for the other crates
 pub fn client_keys(user: &str) -> Option<[String; 2]> {
     const MAX_KEY: usize = 253;
     let escape = |byte: u8| match byte {
@@ -53,7 +50,6 @@ pub fn client_keys(user: &str) -> Option<[String; 2]> {
 }
 
 /// Adds the keys that applications read to a Secret of [`secret`].
-#[doc(hidden)] // for the other crates
 pub fn add_client_keys(secret: &mut Value, auth: &Auth, address: Option<&str>) {
     let entries = auth.users.iter().flat_map(|user| {
         let texts = [user.username.as_str(), user.password.as_str()];
