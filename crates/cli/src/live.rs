@@ -56,9 +56,6 @@ pub(crate) struct ConnectionArgs {
     /// Log each request to the API server and to rqlited, without bodies and credentials
     #[arg(long)]
     debug: bool,
-    /// Whether to refuse instead of warn if a variable of Helm names another target.
-    #[arg(skip)]
-    is_strict: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -81,11 +78,6 @@ pub(crate) fn parse_seconds(text: &str) -> Result<u32, &'static str> {
 }
 
 impl ConnectionArgs {
-    /// Returns the same for a command that refuses to run if a variable of Helm names another target. Released commands only warn.
-    pub(crate) fn strict(&self) -> Self {
-        Self { is_strict: true, ..self.clone() }
-    }
-
     /// Connects, and does some work. Ctrl-C ends it, removes its temporary files, and releases its lock.
     pub(crate) fn run(&self, work: impl AsyncFnOnce(Cluster) -> Result<Verdict, Failure>) -> Result<Verdict, Failure> {
         self.run_with(show, async |cluster| {
@@ -118,40 +110,16 @@ impl ConnectionArgs {
         }
         let result = runtime::block_on(async {
             let cluster = Cluster::connect(options).await?;
-            self.check_target(&cluster)?;
+            let context = || cluster.context().map(str::to_owned);
+            helm_variables::check_target(&self.cluster, context, self.namespace.as_deref(), cluster.namespace())?;
             Box::pin(work(cluster)).await
         })?;
         end_bar();
         result
     }
-
-    /// Refuses or warns if a variable of Helm names another target, and no flag decides.
-    fn check_target(&self, cluster: &Cluster) -> Result<(), Failure> {
-        let mut conflicts = Vec::new();
-        if self.cluster.context.as_deref().is_none_or(str::is_empty) {
-            conflicts.extend(helm_variables::other_context(cluster.context()));
-            conflicts.extend(helm_variables::other_access());
-        }
-        if self.namespace.is_none() {
-            conflicts.extend(helm_variables::other_namespace(cluster.namespace()));
-        }
-        if self.is_strict && !conflicts.is_empty() {
-            conflicts.push("This command refuses to guess, so nothing was done".to_owned());
-            return Err(Failure::list(&conflicts));
-        }
-        for conflict in &conflicts {
-            report::warning(conflict);
-        }
-        Ok(())
-    }
 }
 
 impl ClusterArgs {
-    /// See [`ConnectionArgs::strict`].
-    pub(crate) fn strict(&self) -> Self {
-        Self { connection: self.connection.strict(), ..self.clone() }
-    }
-
     pub(crate) fn run(&self, work: impl AsyncFnOnce(Cluster) -> Result<Verdict, Failure>) -> Result<Verdict, Failure> {
         self.connection.run(work)
     }

@@ -94,7 +94,7 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
     let mut releases = Releases::read(&place, &args.values)?;
     releases.single(None)?; // pulls the chart before anything else is started
     let change = args.change.protecting_chart(args.strict);
-    let mut connection = if verb == Verb::Apply { args.connection.clone() } else { args.connection.strict() };
+    let mut connection = args.connection.clone();
     let link = releases.sources.target();
     connection.namespace = connection.namespace.or(args.values.from_link.as_ref().map(|_| link.namespace));
     let name = args.release.clone().unwrap_or(link.name);

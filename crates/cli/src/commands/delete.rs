@@ -35,15 +35,7 @@ pub(crate) struct DeleteArgs {
 }
 
 pub(crate) fn run(args: &DeleteArgs) -> Result<Verdict, Failure> {
-    delete(args, &args.connection)
-}
-
-pub(crate) fn uninstall(args: &DeleteArgs) -> Result<Verdict, Failure> {
-    delete(args, &args.connection.strict())
-}
-
-fn delete(args: &DeleteArgs, connection: &ConnectionArgs) -> Result<Verdict, Failure> {
-    connection.run(async |cluster| {
+    args.connection.run(async |cluster| {
         live::name_cluster(&cluster);
         let deletion = if args.no_hooks {
             cluster.prepare_delete_without_hooks(&args.release, args.delete_volumes).await

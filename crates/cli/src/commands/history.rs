@@ -183,8 +183,8 @@ pub(crate) fn get(args: &GetArgs) -> Result<Verdict, Failure> {
                 ValuesFormat::Json => report::json::indented(values),
             }
         }),
-        Part::Manifest(args) => print_part(&args.cluster.strict(), args.revision, |it| stream(&it.objects())),
-        Part::Hooks(args) => print_part(&args.cluster.strict(), args.revision, |it| stream(&it.hooks())),
+        Part::Manifest(args) => print_part(&args.cluster, args.revision, |it| stream(&it.objects())),
+        Part::Hooks(args) => print_part(&args.cluster, args.revision, |it| stream(&it.hooks())),
     }
 }
 

@@ -10,7 +10,7 @@ use rqchart_core::plan::quoted;
 use serde_json::json;
 
 use crate::failure::Failure;
-use crate::flags::{ContextArgs, helm_variables};
+use crate::flags::ContextArgs;
 use crate::input::{files, random};
 use crate::plan::kubectl::Kubectl;
 use crate::plan::live;
@@ -118,8 +118,7 @@ fn read_cluster(name: &str, args: &ManifestArgs) -> Result<Vec<Manifest>, Failur
     let set = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": name } });
     let set = objects::parse_text("--release", &set.to_string()).map_err(|findings| Failure::findings(&findings))?;
     let (kubectl, namespace) = (Kubectl(&args.cluster), args.namespace.as_deref().unwrap_or("default").to_owned());
-    kubectl.warn_of_helm_variables();
-    helm_variables::warn_of_namespace(args.namespace.as_deref(), &namespace);
+    kubectl.check_target(args.namespace.as_deref(), &namespace)?;
     let release = live::ReleaseQuery { kubectl, name: name.to_owned(), namespace, is_explicit: true };
     let mut found = report::while_working("Asking the cluster", || live::objects(&release, &set, true))?;
     if found.objects.iter().all(|object| scripts_of(object).is_none()) {

@@ -31,9 +31,9 @@ pub(crate) struct ListArgs {
 }
 
 pub(crate) fn run(args: &ListArgs) -> Result<Verdict, Failure> {
-    let mut connection = args.connection.strict();
+    let mut connection = args.connection.clone();
     if args.all_namespaces {
-        connection.namespace.get_or_insert_default(); // -A is the flag that decides
+        connection.namespace = Some("default".to_owned()); // -A is the flag that decides, so HELM_NAMESPACE doesn't matter
     }
     connection.run(async |cluster| {
         let releases = cluster.list(args.all_namespaces).await?;

@@ -34,7 +34,7 @@ pub(crate) fn run(args: &LogsArgs) -> Result<Verdict, Failure> {
     options.tail = args.tail.or(args.since.is_none().then_some(TAIL));
     options.since = args.since.map(|seconds| Duration::from_secs(seconds.into()));
     options.previous = args.previous;
-    args.cluster.strict().run_on_release(async |release| {
+    args.cluster.run_on_release(async |release| {
         let logs = release.logs(&options).await?;
         let width = logs.lines.iter().map(|line| line.source.len()).max().unwrap_or(0);
         let line = |LogLine { time, source, text, .. }: &LogLine| {

@@ -13,7 +13,7 @@ use rqchart_core::rules::elsewhere::OUTDATED_SCRIPTS;
 use rqchart_core::settings::DnsLabel;
 
 use crate::failure::Failure;
-use crate::flags::{ContextArgs, FindingArgs, PlaceArgs, ValueArgs, helm_variables};
+use crate::flags::{ContextArgs, FindingArgs, PlaceArgs, ValueArgs};
 use crate::plan::kubectl::Kubectl;
 use crate::plan::live::{self, Forbidden, LiveObjects};
 use crate::plan::observed;
@@ -222,6 +222,7 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
         let source = old.applied.source(&[]);
         (old.manifests, source)
     } else {
+        Kubectl(&args.cluster).check_target(release.place.namespace.as_deref(), &namespace)?;
         let is_explicit = release.name.is_some() && release.place.namespace.is_some();
         if release.place.namespace.is_none()
             && namespace == "default"
@@ -231,8 +232,6 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
                 "the plan looks into the namespace default, but the context has {other}. Choose one with -n"
             ));
         }
-        Kubectl(&args.cluster).warn_of_helm_variables();
-        helm_variables::warn_of_namespace(release.place.namespace.as_deref(), &namespace);
         let release = live::ReleaseQuery { kubectl: Kubectl(&args.cluster), name, namespace, is_explicit };
         let Some(live) = load_live(args, &release, &new)? else { return Ok(None) };
         options.has_all_classes = live.has_all_classes;

@@ -1,36 +1,61 @@
-//! The variables with which Helm chooses its target. rqchart never follows them, so it tells if they name another one.
+//! The variables with which Helm chooses its target. rqchart never follows them, so it checks that they name no other one.
 
 use std::env;
 
+use super::ContextArgs;
+use crate::failure::Failure;
 use crate::report;
+
+/// They replace the context's server or user. Their values can be secret.
+const ACCESS: [&str; 4] = ["HELM_KUBEAPISERVER", "HELM_KUBETOKEN", "HELM_KUBEASUSER", "HELM_KUBEASGROUPS"];
 
 /// Returns a variable unless it is empty.
 pub(crate) fn read(name: &str) -> Option<String> {
     env::var(name).ok().filter(|value| !value.is_empty())
 }
 
-/// Returns a sentence if `HELM_NAMESPACE` names another namespace than the one that is used. Call it only without `-n`.
-pub(crate) fn other_namespace(used: &str) -> Option<String> {
-    let named = read("HELM_NAMESPACE").filter(|named| named != used)?;
+/// Fails if a variable names another target than the one that is used, and no flag decides. Each command that reaches a cluster calls it.
+pub(crate) fn check_target(
+    flags: &ContextArgs,
+    context: impl FnOnce() -> Option<String>,
+    namespace_flag: Option<&str>,
+    namespace: &str,
+) -> Result<(), Failure> {
+    let mut conflicts = Vec::new();
+    if flags.context.as_deref().is_none_or(str::is_empty) {
+        conflicts.extend(other_context(context));
+        conflicts.extend(ACCESS.into_iter().filter(|name| read(name).is_some()).map(|name| {
+            format!("{name} is set, but rqchart ignores it and uses the kubeconfig. Unset it, or choose a context with --context")
+        }));
+    }
+    conflicts.extend(other_namespace(namespace_flag, namespace));
+    if conflicts.is_empty() {
+        return Ok(());
+    }
+    conflicts.push("This command refuses to guess, so nothing was done".to_owned());
+    Err(Failure::list(&conflicts))
+}
+
+/// Warns of another namespace, in a command that only renders.
+///
+/// Such a command changes no cluster. It also runs in plugins and post-renderers, for which Helm always sets the variable.
+pub(crate) fn warn_of_namespace(flag: Option<&str>, used: &str) {
+    if let Some(conflict) = other_namespace(flag, used) {
+        report::warning(&conflict);
+    }
+}
+
+fn other_namespace(flag: Option<&str>, used: &str) -> Option<String> {
+    let named = read("HELM_NAMESPACE").filter(|named| named != used && flag.is_none_or(str::is_empty))?;
     Some(format!("HELM_NAMESPACE is {named}, but rqchart ignores it and uses the namespace {used}. Choose one with -n"))
 }
 
-/// The same for `HELM_KUBECONTEXT`. Call it only without `--context`.
-pub(crate) fn other_context(used: Option<&str>) -> Option<String> {
-    let named = read("HELM_KUBECONTEXT").filter(|named| Some(named.as_str()) != used)?;
-    let used = used.map_or_else(|| "no context".to_owned(), |name| format!("the context {name}"));
+fn other_context(used: impl FnOnce() -> Option<String>) -> Option<String> {
+    let named = read("HELM_KUBECONTEXT")?;
+    let used = match used() {
+        Some(name) if name == named => return None,
+        Some(name) => format!("the context {name}"),
+        None => "no context".to_owned(),
+    };
     Some(format!("HELM_KUBECONTEXT is {named}, but rqchart ignores it and uses {used}. Choose one with --context"))
-}
-
-/// The same for the variables that replace the context's server or user. Their values can be secret.
-pub(crate) fn other_access() -> impl Iterator<Item = String> {
-    let names = ["HELM_KUBEAPISERVER", "HELM_KUBETOKEN", "HELM_KUBEASUSER", "HELM_KUBEASGROUPS"];
-    names.into_iter().filter(|name| read(name).is_some()).map(|name| {
-        format!("{name} is set, but rqchart ignores it and uses the kubeconfig. Unset it, or choose a context with --context")
-    })
-}
-
-/// Warns if no flag names the namespace, and `HELM_NAMESPACE` names another than the one that is used.
-pub(crate) fn warn_of_namespace(flag: Option<&str>, used: &str) {
-    other_namespace(used).filter(|_| flag.is_none()).iter().for_each(|text| report::warning(text));
 }

@@ -12,7 +12,6 @@ use serde_json::Value;
 
 use crate::failure::Failure;
 use crate::flags::{ContextArgs, helm_variables};
-use crate::report;
 
 /// How long kubectl may print nothing.
 const MAX_SILENCE: Duration = Duration::from_secs(30);
@@ -73,16 +72,13 @@ impl Kubectl<'_> {
         config["contexts"][0]["context"]["namespace"].as_str().map(str::to_owned)
     }
 
-    /// Warns if no flag names the context, and Helm would use another one.
-    pub(crate) fn warn_of_helm_variables(self) {
-        if self.0.context.is_some() {
-            return;
-        }
-        let current =
-            helm_variables::read("HELM_KUBECONTEXT").and_then(|_| self.run(&["config", "current-context"]).ok());
-        let current = current.as_ref().filter(|output| output.succeeded).map(|output| output.stdout.trim());
-        let conflicts = helm_variables::other_context(current).into_iter().chain(helm_variables::other_access());
-        conflicts.for_each(|conflict| report::warning(&conflict));
+    /// Fails if a variable of Helm names another context or namespace, and no flag decides.
+    pub(crate) fn check_target(self, namespace_flag: Option<&str>, namespace: &str) -> Result<(), Failure> {
+        let context = || {
+            let output = self.run(&["config", "current-context"]).ok()?;
+            output.succeeded.then(|| output.stdout.trim().to_owned())
+        };
+        helm_variables::check_target(self.0, context, namespace_flag, namespace)
     }
 
     fn run(self, arguments: &[&str]) -> Result<Output, Failure> {

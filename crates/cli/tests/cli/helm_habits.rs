@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use crate::kubeconfig::{kubeconfig, start_server};
+use crate::plan::with_kubectl;
 use crate::workdir::Workdir;
 
 /// Runs commands against a server without objects. Checks the exit code, a text, and that nothing prints `hidden`.
@@ -67,19 +68,64 @@ fn flags_and_charts_work_or_are_refused_with_advice() {
 }
 
 #[test]
-fn new_commands_refuse_another_target_of_helm_and_released_ones_warn() {
-    let other = "HELM_KUBECONTEXT is staging, but rqchart ignores it and uses the context prod";
+fn each_command_for_a_cluster_refuses_another_target_of_helm() {
+    let commands = [
+        "apply a --yes",
+        "install a --yes",
+        "upgrade a --yes",
+        "rollback a 1 --yes",
+        "delete a --yes",
+        "uninstall a --yes",
+        "restore a backup.sqlite --yes",
+        "recover a --yes",
+        "backup a",
+        "shell a -c VACUUM",
+        "test",
+        "status a",
+        "logs a",
+        "list",
+        "history a",
+        "get values a",
+        "get manifest a",
+        "get hooks a",
+        "users edit a --remove app --yes",
+        "plan --from-cluster -r a values.yaml",
+        "import manifests --release a",
+    ];
+    let conflicts = [
+        ("HELM_NAMESPACE=db", "HELM_NAMESPACE is db, but rqchart ignores it and uses the namespace default"),
+        ("HELM_KUBECONTEXT=staging", "HELM_KUBECONTEXT is staging, but rqchart ignores it and uses the context prod"),
+    ];
+    let workdir = Workdir::with_values("{}");
+    workdir.write("backup.sqlite", "");
+    workdir.write("config", kubeconfig(&start_server(), &json!({ "token": "good" })));
+    let path = with_kubectl(&workdir, "[ \"$2\" = current-context ] && echo prod");
+    for command in commands {
+        let run = |variables: &str, flags: &str| {
+            workdir.run(&format!("{path} KUBECONFIG=config {variables} rqchart {command} {flags} </dev/null"))
+        };
+        for (variable, conflict) in conflicts {
+            let refusal = run(variable, "");
+            let text = refusal.failure(2);
+            assert!(text.contains(&format!("error: {conflict}")) && text.contains("nothing was done"), "{refusal}");
+        }
+        let decided = run("HELM_NAMESPACE=db HELM_KUBECONTEXT=staging", "-n default --context prod").to_string();
+        assert!(!decided.contains("but rqchart ignores it") && !decided.contains("Usage:"), "{decided}");
+    }
+}
+
+#[test]
+fn variables_of_helm_only_matter_if_they_differ_and_no_flag_decides() {
     check(
         &Workdir::new(),
         &[
-            ("HELM_KUBECONTEXT=staging rqchart delete a --ignore-not-found", 0, &format!("warning: {other}")),
-            ("HELM_KUBECONTEXT=staging rqchart uninstall a --ignore-not-found", 2, &format!("error: {other}")),
             ("HELM_KUBECONTEXT=staging rqchart list --kube-context prod", 0, "NAME"),
             ("HELM_KUBECONTEXT=prod HELM_NAMESPACE=default rqchart list", 0, "NAME"),
-            ("HELM_NAMESPACE=db rqchart upgrade -i a", 2, "error: HELM_NAMESPACE is db"),
             ("HELM_NAMESPACE=db rqchart list -A", 0, "NAME"),
-            ("HELM_NAMESPACE=db rqchart template", 0, "warning: HELM_NAMESPACE is db"),
-            ("HELM_KUBETOKEN=hidden rqchart install a", 2, "error: HELM_KUBETOKEN is set"),
+            ("HELM_NAMESPACE=db rqchart delete a -n ''", 2, "error: HELM_NAMESPACE is db"),
+            ("HELM_KUBETOKEN=hidden rqchart apply a", 2, "error: HELM_KUBETOKEN is set"),
+            ("HELM_NAMESPACE=db HELM_KUBECONTEXT=staging rqchart template", 0, "warning: HELM_NAMESPACE is db"),
+            ("HELM_NAMESPACE=db rqchart export helm a -d chart", 0, "warning: HELM_NAMESPACE is db"),
         ],
     );
 }

@@ -43,7 +43,7 @@ pub(crate) struct EditArgs {
 
 pub(super) fn run(args: &EditArgs) -> Result<Verdict, Failure> {
     let edits = read_edits(args)?;
-    args.connection.strict().run(async |cluster| {
+    args.connection.run(async |cluster| {
         live::name_cluster(&cluster);
         let release = cluster.release(args.release.as_deref()).await?;
         let change = release.prepare_users(&edits).await?;
