@@ -2,8 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use rqchart::Manifest;
 use rqchart::chart::embedded_file;
 use rqchart_core::metrics::METRICS;
+use rqchart_core::settings::AlertName;
 use rqchart_core::topology::ALERTS;
 use serde_json::{Value, json};
 
@@ -21,16 +23,23 @@ fn unknown(text: &str) -> Vec<&str> {
     metrics_in(text).into_iter().filter(|word| !known(word)).collect()
 }
 
-/// Returns all alerts.
-fn rules() -> Vec<Value> {
+/// Returns the objects of a release to which all alerts apply.
+fn with_all_features(disabled: &[AlertName]) -> Vec<Manifest> {
     let values = json!({
-        "metrics": { "exporter": { "enabled": true }, "alerts": { "enabled": true } },
+        "metrics": { "exporter": { "enabled": true }, "alerts": { "enabled": true, "disabled": disabled } },
         "cdc": { "endpoint": "http://example.com/" },
         "extraArgs": ["-auto-backup=/etc/backup.json"],
         "tls": { "node": { "issuer": { "name": "ca" } } },
     });
-    let documents = render(&values, &release("rqdb", "default")).documents;
-    let manifests = rqchart::objects::parse(&documents).unwrap();
+    rqchart::objects::parse(&render(&values, &release("rqdb", "default")).documents).unwrap()
+}
+
+/// Returns all alerts.
+fn rules() -> Vec<Value> {
+    rules_in(&with_all_features(&[]))
+}
+
+fn rules_in(manifests: &[Manifest]) -> Vec<Value> {
     let rule = manifests.iter().find(|manifest| manifest.kind == "PrometheusRule").unwrap();
     rule.object.pointer("/spec/groups/0/rules").unwrap().as_array().unwrap().clone()
 }
@@ -38,12 +47,28 @@ fn rules() -> Vec<Value> {
 #[test]
 fn alerts_use_metrics_of_the_exporter() {
     let rules = rules();
-    assert_eq!(rules.len(), ALERTS.len() + 2, "with the alerts on capacity and certificates");
+    assert_eq!(rules.len(), ALERTS.len());
     for rule in &rules {
         let expr = rule["expr"].as_str().unwrap();
         assert_eq!(unknown(expr), [""; 0], "{}", rule["alert"]);
         assert!(expr.contains(r#"namespace="default""#), "{}", rule["alert"]);
     }
+}
+
+#[test]
+fn each_alert_is_disabled_by_its_own_name_only() {
+    for name in ALERTS {
+        let mut others = rules();
+        others.retain(|rule| rule["alert"] != json!(name));
+        assert_eq!(rules_in(&with_all_features(&[*name])), others, "{name:?}");
+    }
+}
+
+#[test]
+fn an_import_finds_the_disabled_alerts() {
+    let disabled = [AlertName::RqliteCapacityLow, AlertName::RqliteCertificateExpiring];
+    let imported = rqchart::import::manifests::convert(&with_all_features(&disabled), None).unwrap();
+    assert_eq!(imported.values["metrics"]["alerts"]["disabled"], json!(disabled));
 }
 
 #[test]

@@ -240,7 +240,7 @@ fn prometheus_accepts_the_rules() {
     else {
         return;
     };
-    assert!(passed && text.contains(&format!("{} rules found", ALERTS.len() + 2)), "{text}");
+    assert!(passed && text.contains(&format!("{} rules found", ALERTS.len())), "{text}");
 }
 
 #[test]

@@ -18,7 +18,6 @@ pub use crate::schedule::{DAY, longest_gap};
 pub use crate::schema::chart_key::{CHART_KEY, remove_chart_key, with_chart_key};
 pub use crate::schema::custom::{CUSTOM, CustomSchema};
 pub use crate::topology::access::{helper_mount, is_harmful_without_password, password_key};
-pub use crate::topology::alerts::{CAPACITY_ALERT, CERTIFICATE_ALERT};
 pub use crate::topology::arguments::{flag_value, split_flag};
 pub use crate::topology::limits::{LARGE_STACKS, is_on_volume};
 pub use crate::topology::probes::MIN_SCRIPT_TIMEOUT;

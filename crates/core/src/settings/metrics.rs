@@ -222,6 +222,7 @@ impl Default for Thresholds {
 
 /// An alert of the chart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
 pub enum AlertName {
     /// There is no leader: no writes, and only reads with level none.
     RqliteNoLeader,
@@ -237,7 +238,7 @@ pub enum AlertName {
     RqliteLeaderChanging,
     /// A node restarts often, as in a crash loop.
     RqliteRestarting,
-    /// A volume is nearly full. This name also stands for `RqliteCapacityLow`, which warns earlier.
+    /// A volume is nearly full.
     RqliteDiskFilling,
     /// Snapshots fail, so the log grows.
     RqliteSnapshotFailing,
@@ -249,6 +250,10 @@ pub enum AlertName {
     RqliteCdcBacklog,
     /// Changes were dropped, so their receiver lacks them. Only with `cdc`.
     RqliteCdcDropping,
+    /// The database or the Raft log leaves too little room for repairs or backups. It warns earlier than `RqliteDiskFilling`.
+    RqliteCapacityLow,
+    /// cert-manager hasn't renewed a certificate in time. Only with an `issuer` in `tls`.
+    RqliteCertificateExpiring,
 }
 
 /// A Grafana dashboard.

@@ -11,11 +11,6 @@ use crate::quorum::tolerated_losses;
 use crate::settings::latest::Values;
 use crate::settings::{AlertName, Duration};
 
-/// [`AlertName`] is released, and can't get this name. The alert is disabled together with `RqliteDiskFilling`.
-pub const CAPACITY_ALERT: &str = "RqliteCapacityLow";
-/// The same holds for this alert. It is rendered whenever cert-manager issues a certificate.
-pub const CERTIFICATE_ALERT: &str = "RqliteCertificateExpiring";
-
 /// The parts of an alerting rule that depend on the alert.
 struct Alert {
     /// Whether somebody must act at once, also at night.
@@ -41,15 +36,14 @@ pub(super) fn rules(
     }
     let settings = &values.metrics.alerts;
     let uploads = arguments.iter().any(|argument| argument.flag() == "auto-backup");
-    let series = Series { values, namespace, set: &names.fullname, volume: &names.volume, job: &names.backup, uploads };
-    let alerts = ALERTS.iter().filter(|name| !settings.disabled.contains(name) && applies(**name, values, uploads));
-    let early_warning = (!settings.disabled.contains(&AlertName::RqliteDiskFilling))
-        .then(|| (CAPACITY_ALERT.to_owned(), series.low_capacity(capacity)));
     let issued: Vec<_> =
         values.tls.sides().filter(|side| side.issuer.is_some()).map(|side| issued_secret(&side, names)).collect();
-    let expiry = (!issued.is_empty()).then(|| (CERTIFICATE_ALERT.to_owned(), series.overdue_renewal(&issued)));
-    let alerts = alerts.map(|name| (format!("{name:?}"), series.alert(*name))).chain(early_warning).chain(expiry);
-    let rule = |(name, Alert { is_critical, expr, pending_for, summary, description }): (String, Alert)| {
+    let Names { fullname: set, volume, backup: job, .. } = names;
+    let series = Series { values, namespace, set, volume, job, uploads, capacity, certificates: &issued };
+    let alerts = ALERTS.iter().filter(|name| !settings.disabled.contains(name) && series.applies(**name));
+    let rule = |name: &AlertName| {
+        let Alert { is_critical, expr, pending_for, summary, description } = series.alert(*name);
+        let name = format!("{name:?}");
         let mut labels: Map<_, _> =
             settings.alert_labels.iter().map(|(key, value)| (key.to_string(), value.clone().into())).collect();
         labels.entry("severity").or_insert(if is_critical { "critical" } else { "warning" }.into());
@@ -65,26 +59,7 @@ pub(super) fn rules(
     alerts.map(rule).chain(settings.extra_rules.iter().cloned().map(Value::from)).collect()
 }
 
-/// Whether an alert can tell something about a cluster with these values. `uploads` is whether rqlited uploads backups itself.
-fn applies(alert: AlertName, values: &Values, uploads: bool) -> bool {
-    match alert {
-        // One or two voters can never lose one.
-        AlertName::RqliteNoMargin => tolerated_losses(values.replicas.count().min(values.max_voters.count())) > 0,
-        AlertName::RqliteBackupOld => uploads || values.backup.scheduled.schedule.is_some(),
-        AlertName::RqliteCdcBacklog | AlertName::RqliteCdcDropping => values.cdc.is_on(),
-        AlertName::RqliteNoLeader
-        | AlertName::RqliteTwoLeaders
-        | AlertName::RqliteMemberMissing
-        | AlertName::RqliteFollowerLagging
-        | AlertName::RqliteLeaderChanging
-        | AlertName::RqliteRestarting
-        | AlertName::RqliteDiskFilling
-        | AlertName::RqliteSnapshotFailing
-        | AlertName::RqliteWalLarge => true,
-    }
-}
-
-/// The alerts that can be disabled by name, the most serious first.
+/// All alerts, in the order in which they are rendered.
 pub const ALERTS: &[AlertName] = &[
     AlertName::RqliteNoLeader,
     AlertName::RqliteTwoLeaders,
@@ -99,6 +74,8 @@ pub const ALERTS: &[AlertName] = &[
     AlertName::RqliteWalLarge,
     AlertName::RqliteBackupOld,
     AlertName::RqliteCdcBacklog,
+    AlertName::RqliteCapacityLow,
+    AlertName::RqliteCertificateExpiring,
 ];
 
 /// Builds expressions over the metrics of one release.
@@ -111,9 +88,25 @@ struct Series<'a> {
     job: &'a str,
     /// Whether rqlited uploads backups itself.
     uploads: bool,
+    capacity: &'a Capacity,
+    /// The names of the Certificates that cert-manager issues.
+    certificates: &'a [String],
 }
 
 impl Series<'_> {
+    /// Whether an alert can tell something about a cluster with these values.
+    fn applies(&self, alert: AlertName) -> bool {
+        let values = self.values;
+        match alert {
+            // One or two voters can never lose one.
+            AlertName::RqliteNoMargin => tolerated_losses(values.replicas.count().min(values.max_voters.count())) > 0,
+            AlertName::RqliteBackupOld => self.uploads || values.backup.scheduled.schedule.is_some(),
+            AlertName::RqliteCdcBacklog | AlertName::RqliteCdcDropping => values.cdc.is_on(),
+            AlertName::RqliteCertificateExpiring => !self.certificates.is_empty(),
+            _ => true,
+        }
+    }
+
     /// Selects a metric of the release's pods; `conditions` are more label matchers.
     fn metric(&self, metric: &str, conditions: &str) -> String {
         let comma = if conditions.is_empty() { "" } else { "," };
@@ -169,8 +162,8 @@ impl Series<'_> {
     }
 
     /// The database or the Raft log is outgrowing the release. If the kubelets measure the volumes, that replaces `storage.size`.
-    fn low_capacity(&self, capacity: &Capacity) -> Alert {
-        let (volumes, others) = capacity.limits.split_first().expect("voters have volumes");
+    fn low_capacity(&self) -> Alert {
+        let (volumes, others) = self.capacity.limits.split_first().expect("voters have volumes");
         let [database, log, folder] = ["database", "raft_log", "data"]
             .map(|name| format!("max({})", self.metric(&format!("rqlite_{name}_bytes"), "")));
         let (claims, usable) = (self.claims(), volume::usable(self.values.storage.size.bytes()));
@@ -193,8 +186,8 @@ impl Series<'_> {
     }
 
     /// Half of the time between the planned renewal of a Certificate and its end has passed. The metrics are those of cert-manager.
-    fn overdue_renewal(&self, certificates: &[String]) -> Alert {
-        let (namespace, names) = (self.namespace, certificates.join("|"));
+    fn overdue_renewal(&self) -> Alert {
+        let (namespace, names) = (self.namespace, self.certificates.join("|"));
         // Unless Prometheus honors the labels of a target, `namespace` is cert-manager's own, and the Certificate's is renamed.
         let [end, renewal] = ["expiration", "renewal"].map(|time| {
             let metric = format!(r#"certmanager_certificate_{time}_timestamp_seconds{{name=~"{names}""#);
@@ -321,6 +314,8 @@ impl Series<'_> {
                     "{{ $labels.persistentvolumeclaim }} in {{ $labels.namespace }} is {{ $value | humanize }} % full. A node without room stops.",
                 )
             }
+            AlertName::RqliteCapacityLow => self.low_capacity(),
+            AlertName::RqliteCertificateExpiring => self.overdue_renewal(),
             AlertName::RqliteSnapshotFailing => warning(
                 format!(
                     "{} + on (namespace, pod) {} > 2",

@@ -167,20 +167,7 @@ fn choose(
         .iter()
         .fold("the objects in the cluster".to_owned(), |text, note| format!("{}. {note}", text.trim_end_matches('.')));
     let current = CurrentValues { values: imported.values, origin, stored_chart: None, prerendered: Vec::new() };
-    changes(&without_new_alert(rendered.objects(), live)).iter().find_map(difference).map_or(Ok(current), Err)
-}
-
-/// Earlier versions of the chart have no alert for certificates, whatever the values are.
-fn without_new_alert(mut objects: Vec<Manifest>, live: &[Manifest]) -> Vec<Manifest> {
-    let is_new = |rule: &Value| rule["alert"] == rqchart_core::internal::CERTIFICATE_ALERT;
-    let has_it = |it: &Manifest| {
-        it.object["spec"]["groups"][0]["rules"].as_array().is_some_and(|rules| rules.iter().any(is_new))
-    };
-    if !live.iter().any(has_it) {
-        let lists = objects.iter_mut().filter_map(|it| it.object.pointer_mut("/spec/groups/0/rules")?.as_array_mut());
-        lists.for_each(|rules| rules.retain(|rule| !is_new(rule)));
-    }
-    objects
+    changes(&rendered.objects()).iter().find_map(difference).map_or(Ok(current), Err)
 }
 
 /// Returns the newest revision that was applied, if it has a chart of its own.

@@ -1,6 +1,5 @@
 //! Reads the exporter, and the objects for Prometheus and Grafana.
 
-use rqchart_core::internal::{CAPACITY_ALERT, CERTIFICATE_ALERT};
 use rqchart_core::schema::{Reference, Setting};
 use rqchart_core::settings::Duration;
 use serde_json::{Value, json};
@@ -57,9 +56,7 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
 fn read_alerts(draft: &mut Draft, source: Source<'_>, rules: &Value) {
     let names = Reference::built_in().find("metrics.alerts.disabled").ok().and_then(|setting| setting.child("0"));
     let names: Vec<_> = names.iter().flat_map(Setting::options).map(|(name, _)| name).collect();
-    let own: Vec<_> = items(rules)
-        .take_while(|rule| names.iter().chain(&[CAPACITY_ALERT, CERTIFICATE_ALERT]).any(|name| rule["alert"] == *name))
-        .collect();
+    let own: Vec<_> = items(rules).take_while(|rule| names.iter().any(|name| rule["alert"] == *name)).collect();
     let expression = |name: &str| own.iter().find(|rule| rule["alert"] == name).and_then(|rule| rule["expr"].as_str());
     let disabled = names.iter().copied().filter(|name| expression(name).is_none());
     draft.set("metrics.alerts.disabled", disabled.collect::<Value>());
