@@ -79,6 +79,10 @@ pub(super) fn cases() -> Vec<Case> {
             vec!["error invalid-value /cdc/tableFilter"],
         ),
         (
+            json!({ "cdc": { "endpoint": "https://a", "tableFilter": "(a)\\1", "transmitMaxRetries": 3 } }),
+            vec!["error invalid-value /cdc/tableFilter"],
+        ),
+        (
             json!({ "cdc": { "endpoint": "https://example.com/" } }),
             vec!["warning unbounded-queue /cdc/transmitMaxRetries"],
         ),

@@ -41,10 +41,7 @@ pub(super) fn table_filter(topology: &Topology, findings: &mut Vec<Diagnostic>) 
     let Some(filter) = &topology.settings.cdc.table_filter else { return };
     if let Err(mistake) = go_regex::check(filter) {
         let message = format!("rqlited can't parse this regular expression: {mistake}");
-        let finding = if go_regex::stops_rendering(filter, mistake) { Diagnostic::error } else { Diagnostic::warning };
-        findings
-            .add(finding(Code::InvalidValue, "/cdc/tableFilter", message))
-            .hint("write it like ^(orders|invoices)$");
+        findings.error(Code::InvalidValue, "/cdc/tableFilter", message).hint("write it like ^(orders|invoices)$");
     }
 }
 

@@ -4,18 +4,7 @@
 
 type Result<T> = std::result::Result<T, &'static str>;
 
-const REPEATED: &str = "a repetition of a repetition";
-const TOO_MANY: &str = "a repetition of more than 1000";
-const UNKNOWN_ESCAPE: &str = "an unknown escape";
-const UNKNOWN_FLAG: &str = "an unknown flag";
 const INVALID_ESCAPE: &str = "an invalid escape";
-
-/// Whether a mistake is an error. Released versions render the other expressions, so these only get a warning.
-pub(super) fn stops_rendering(pattern: &str, mistake: &str) -> bool {
-    let is_only_go = ["\\p", "\\P", "\\Q", "\\C", "\\0", "\\1", "{,", "&&"].iter().any(|it| pattern.contains(it));
-    [REPEATED, TOO_MANY, UNKNOWN_ESCAPE, UNKNOWN_FLAG].contains(&mistake)
-        || !is_only_go && regex_lite::Regex::new(pattern).is_err()
-}
 
 /// Returns the first mistake.
 pub(super) fn check(pattern: &str) -> Result<()> {
@@ -24,7 +13,7 @@ pub(super) fn check(pattern: &str) -> Result<()> {
     while let Some(c) = rest.take() {
         let is_repetition = matches!(c, '*' | '+' | '?') || c == '{' && rest.counts()?;
         match c {
-            _ if is_repetition && follows_repetition => return Err(REPEATED),
+            _ if is_repetition && follows_repetition => return Err("a repetition of a repetition"),
             _ if is_repetition && !has_operand => return Err("a repetition of nothing"),
             _ if is_repetition => _ = rest.skip("?"),
             '\\' if rest.skip("Q") => {
@@ -95,7 +84,7 @@ impl<'a> Rest<'a> {
             'C' | 'E' => None,
             c if c.is_ascii_alphabetic() => {
                 let control = (7..).zip("a_tnvfr".chars()).find(|(_, name)| *name == c);
-                Some(control.ok_or(UNKNOWN_ESCAPE)?.0)
+                Some(control.ok_or("an unknown escape")?.0)
             }
             c => (c.is_ascii() && !c.is_ascii_digit()).then_some(c.into()),
         };
@@ -138,7 +127,9 @@ impl<'a> Rest<'a> {
             return Ok(false);
         }
         *self = rest;
-        let count = |text: &str| text.parse::<u16>().ok().filter(|count| *count <= 1000).ok_or(TOO_MANY);
+        let count = |text: &str| {
+            text.parse::<u16>().ok().filter(|count| *count <= 1000).ok_or("a repetition of more than 1000")
+        };
         if count(min)? > count(if max.is_empty() { min } else { max })? { Err("an invalid range") } else { Ok(true) }
     }
 
@@ -155,7 +146,7 @@ impl<'a> Rest<'a> {
         match self.take() {
             Some(end @ (':' | ')')) if !flags.ends_with('-') && flags.matches('-').count() < 2 => Ok(end == ':'),
             None | Some(':' | ')') => Err("invalid flags"),
-            Some(_) => Err(UNKNOWN_FLAG),
+            Some(_) => Err("an unknown flag"),
         }
     }
 }
