@@ -13,6 +13,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
+use jiff::SignedDuration;
 use rqchart_core::diagnostic::printable;
 use rqchart_live::{Cluster, Login, Options, Progress, Release};
 
@@ -68,12 +69,8 @@ pub(crate) enum Format {
 }
 
 pub(crate) fn parse_seconds(text: &str) -> Result<u32, &'static str> {
-    const UNITS: [(char, u32); 3] = [('h', 3600), ('m', 60), ('s', 1)];
-    let add = |sum: u32, part: &str| {
-        let (number, factor) = UNITS.iter().find_map(|(unit, factor)| Some((part.strip_suffix(*unit)?, *factor)))?;
-        number.parse::<u32>().ok()?.checked_mul(factor)?.checked_add(sum)
-    };
-    let seconds = text.parse().ok().or_else(|| text.split_inclusive(char::is_alphabetic).try_fold(0, add));
+    let with_units = || text.parse::<SignedDuration>().ok()?.as_secs().try_into().ok();
+    let seconds = text.parse().ok().or_else(with_units);
     seconds.filter(|seconds| *seconds > 0).ok_or("write a time of at least one second, such as 600, 90s, 5m or 1h30m")
 }
 
@@ -218,8 +215,8 @@ mod tests {
 
     #[test]
     fn a_timeout_has_units_or_is_seconds() {
-        assert_eq!(["600", "90s", "5m", "1h30m0s"].map(parse_seconds), [600, 90, 300, 5400].map(Ok));
-        for text in ["", "0", "0s", "m", "5ms", "1m30", "-5s", "1.5m", "9999999h"] {
+        assert_eq!(["600", "90s", "5m", "1h30m0s", "1.5m"].map(parse_seconds), [600, 90, 300, 5400, 90].map(Ok));
+        for text in ["", "0", "0s", "m", "5ms", "1m30", "-5s", "1d", "9999999h"] {
             assert!(parse_seconds(text).is_err(), "{text}");
         }
     }

@@ -7,6 +7,7 @@ pub use crate::capacity::volume::{
     size_with as volume_size_with,
 };
 pub use crate::diagnostic::hide::hide_texts;
+pub use crate::html::escape_html;
 pub use crate::plan::model::field::{ChangedField, ClaimField, PodField};
 pub use crate::plan::model::identity::GroupKind;
 pub use crate::plan::model::role::ObjectRole;
@@ -21,6 +22,7 @@ pub use crate::topology::access::{helper_mount, is_harmful_without_password, pas
 pub use crate::topology::arguments::{flag_value, split_flag};
 pub use crate::topology::limits::{LARGE_STACKS, is_on_volume};
 pub use crate::topology::probes::MIN_SCRIPT_TIMEOUT;
+pub use crate::url::{UrlParts, after_schemes, passwords as url_passwords, split_scheme};
 
 /// The users that pods log in as.
 pub const POD_USERS: [&str; 3] = [PROBE_USER, MEMBER_USER, BACKUP_USER];

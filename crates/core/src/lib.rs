@@ -29,6 +29,7 @@ mod compat;
 pub mod diagnostic;
 #[doc(hidden)]
 pub mod features;
+mod html;
 #[doc(hidden)] // tables for the CLI and the docs
 pub mod ids;
 #[doc(hidden)]
@@ -57,6 +58,7 @@ pub mod simulate;
 pub mod sql;
 pub mod summary;
 pub mod topology;
+mod url;
 
 #[doc(hidden)]
 #[expect(deprecated)]

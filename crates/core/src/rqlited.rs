@@ -134,7 +134,7 @@ impl Kind {
             Int => parse_integer(text.strip_prefix(['-', '+']).unwrap_or(text))
                 .is_some_and(|number| number < 1 << 63 || (number == 1 << 63 && text.starts_with('-'))),
             Uint => parse_integer(text).is_some(),
-            Duration => is_duration(text.strip_prefix(['-', '+']).unwrap_or(text)),
+            Duration => parse_millis(text.strip_prefix(['-', '+']).unwrap_or(text)).is_some(),
         }
     }
 }
@@ -153,20 +153,18 @@ fn parse_integer(text: &str) -> Option<u64> {
     u64::from_str_radix(&digits.replace('_', ""), base).ok()
 }
 
-/// Whether Go's `time.ParseDuration` accepts a text without a sign. Durations over 292 years aren't rejected here.
-fn is_duration(text: &str) -> bool {
+/// Parses a duration without a sign like Go's `time.ParseDuration`, into milliseconds. Durations over 292 years aren't rejected here.
+pub(crate) fn parse_millis(text: &str) -> Option<f64> {
+    const UNITS: [(&str, f64); 6] = [("ns", 1e-6), ("us", 1e-3), ("ms", 1.0), ("s", 1e3), ("m", 60e3), ("h", 3_600e3)];
     let mut rest = text;
+    let mut total = 0.0;
     while !rest.is_empty() && text != "0" {
-        let after = rest.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
-        let number = &rest[..rest.len() - after.len()];
-        let is_number = number.contains(|c: char| c.is_ascii_digit()) && number.matches('.').count() < 2;
-        let units = ["ns", "us", "ms", "s", "m", "h"];
-        let Some(next) = units.into_iter().find_map(|unit| after.strip_prefix(unit)).filter(|_| is_number) else {
-            return false;
-        };
-        rest = next;
+        let (number, after) = rest.split_at(rest.find(|c: char| !c.is_ascii_digit() && c != '.')?);
+        let (unit, millis) = UNITS.into_iter().find(|(unit, _)| after.starts_with(unit))?;
+        total += number.parse::<f64>().ok()? * millis;
+        rest = &after[unit.len()..];
     }
-    !text.is_empty()
+    (!text.is_empty()).then_some(total)
 }
 
 const fn version(major: u32, minor: u32, patch: u32) -> Version {

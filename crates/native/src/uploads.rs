@@ -7,6 +7,7 @@ use std::collections::HashMap;
 
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::internal::split_scheme;
 use rqchart_core::rules::elsewhere::SHARED_BACKUPS;
 use rqchart_core::topology::{Topology, flag_name};
 use serde_json::Value;
@@ -45,7 +46,7 @@ pub(crate) struct Destination {
 
 impl Destination {
     fn new(endpoint: &str, path: String, namespace: &str) -> Self {
-        let address = endpoint.rsplit("://").next().unwrap_or_default().trim_end_matches('/').to_ascii_lowercase();
+        let address = split_scheme(endpoint).1.trim_end_matches('/').to_ascii_lowercase();
         let address = address.trim_end_matches(":443").trim_end_matches(":80");
         let (host, port) = address.split_once(':').unwrap_or((address, ""));
         // A Service has several names.

@@ -6,6 +6,7 @@
 use std::slice;
 
 use rqchart_core::diagnostic::printable;
+use rqchart_core::internal::escape_html;
 
 use super::checked::{Checked, unique};
 use super::text::{self, Style};
@@ -78,6 +79,5 @@ fn case(checked: &Checked, has_failed: bool) -> String {
 
 /// Escapes text for XML. It must be printable, because XML can't contain control characters.
 fn escape(text: &str) -> String {
-    let text = text.replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}"); // these neither
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+    escape_html(&text.replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}")) // these neither
 }

@@ -2,7 +2,6 @@
 
 use std::net::IpAddr;
 
-use super::cdc::port;
 use super::policy::blocked_egress;
 use super::proxy;
 use crate::capacity::{Capacity, Resource, gibibytes, size_text};
@@ -82,12 +81,12 @@ pub(super) fn credentials(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 pub(super) fn path_style(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (setting, place) in topology.backup.places() {
         let Place::S3(S3 { endpoint: Some(endpoint), bucket, force_path_style: false, .. }) = place else { continue };
-        let (host, port) = endpoint.host_and_port();
+        let host = endpoint.parts().host.to_ascii_lowercase();
         let is_address = host.starts_with('[') || host.parse::<IpAddr>().is_ok();
         // The DNS of Kubernetes has no name for each bucket. A Service can be called `minio`, or `minio.storage` with its namespace.
         let is_service = host.split('.').count() < 3 || host.ends_with(".svc") || host.contains(".svc.");
         // Public stores, which have such names, use the standard ports.
-        let is_private = port.is_some_and(|port| !["80", "443"].contains(&port));
+        let is_private = endpoint.parts().port.is_some_and(|port| !["80", "443"].contains(&port));
         if is_address || is_service || is_private {
             let message = format!("the pods would look for the store at {bucket}.{host}, which probably doesn't exist");
             let hint = "set it to true, for MinIO and similar stores";
@@ -223,10 +222,7 @@ pub(super) fn egress(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             Place::Gcs(gcs) => (gcs.endpoint.as_ref(), gcs.endpoint.is_some()),
             Place::File(_) => continue,
         };
-        let store_port = endpoint.map_or(Some(HTTPS), |endpoint| match endpoint.as_str() {
-            url if url.contains("://") => port(url),
-            address => port(&format!("https://{address}")),
-        });
+        let store_port = endpoint.map_or(Some(HTTPS), |endpoint| endpoint.parts().port_number());
         let google_port = needs_google.then_some(Some(HTTPS));
         let mut ports = std::iter::once(store_port).chain(google_port);
         let blocked = |port| blocked_egress(topology, setting, std::iter::once(port).chain(proxy::ports(topology)));

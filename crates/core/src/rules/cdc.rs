@@ -5,6 +5,7 @@ use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::rqlited::Version;
 use crate::settings::{Cdc, CdcTls, Duration, RetryPolicy};
 use crate::topology::{MEMBER_USER, Topology};
+use crate::url::UrlParts;
 
 pub(super) fn endpoint(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings.cdc;
@@ -16,8 +17,7 @@ pub(super) fn endpoint(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let message = "endpointSecret can't be combined with endpoint";
         findings.error(Code::Contradiction, "/cdc/endpointSecret", message).hint("keep one of them");
     }
-    let authority = settings.endpoint.as_ref().and_then(|url| split_url(url.as_str())).map(|(_, authority)| authority);
-    if authority.is_some_and(|authority| authority.contains('@')) {
+    if settings.endpoint.as_ref().is_some_and(|url| UrlParts::split(url.as_str()).login.is_some()) {
         let message = "the URL contains a user, which would be readable in a ConfigMap";
         let hint = "put the URL into a Secret, and set cdc.endpointSecret";
         findings.error(Code::InvalidValue, "/cdc/endpoint", message).hint(hint);
@@ -120,24 +120,12 @@ pub(super) fn durations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 pub(super) fn egress(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings.cdc;
     if let Some(url) = &settings.endpoint {
-        findings.extend(policy::blocked_egress(topology, "/cdc/endpoint", [port(url.as_str())]));
+        findings.extend(policy::blocked_egress(
+            topology,
+            "/cdc/endpoint",
+            [UrlParts::split(url.as_str()).port_number()],
+        ));
     } else if settings.is_on() {
         findings.extend(policy::blocked_egress(topology, "/cdc/endpointSecret", [None]));
-    }
-}
-
-/// Returns the scheme of a URL, and its authority: `user@host:port`.
-fn split_url(url: &str) -> Option<(&str, &str)> {
-    let (scheme, rest) = url.split_once("://")?;
-    Some((scheme, rest.split(['/', '?', '#']).next()?))
-}
-
-/// Returns the port of a URL, or the default port of its scheme.
-pub(super) fn port(url: &str) -> Option<i64> {
-    let (scheme, authority) = split_url(url)?;
-    // In `[::1]` the last colon belongs to the address.
-    match authority.rsplit_once(':').filter(|(_, port)| !port.contains(']')) {
-        Some((_, port)) => port.parse().ok(),
-        None => Some(if scheme == "https" { 443 } else { 80 }),
     }
 }

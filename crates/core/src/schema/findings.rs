@@ -12,6 +12,7 @@ use super::{Reference, document};
 use crate::diagnostic::{Code, Correction, Diagnostic, Finding, closest, dotted};
 use crate::settings::{Quantity, Registry, Repository, UploaderImage};
 use crate::topology::{CDC_PERMISSION, MEMBER_USER};
+use crate::url::split_scheme;
 
 /// Checks values against the schema and returns the findings, in the order of the values.
 pub(super) fn all(values: &Value) -> Vec<Finding> {
@@ -28,7 +29,7 @@ fn with_split_registry(finding: Finding, values: &Value) -> Finding {
     let split = || {
         let image = finding.path.strip_suffix("/registry")?;
         let address = values.pointer(&finding.path)?.as_str()?;
-        let address = address.split_once("://").map_or(address, |(_, rest)| rest).trim_end_matches('/');
+        let address = split_scheme(address).1.trim_end_matches('/');
         let (registry, folder) = address.split_once('/').unwrap_or((address, ""));
         let repository = format!("{image}/repository");
         let of_uploader = UploaderImage::default().repository; // it has no defaults while its store is null

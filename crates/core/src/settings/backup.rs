@@ -7,6 +7,7 @@ use super::{
     AbsolutePath, AccessMode, Bucket, CronSchedule, DnsName, Duration, Encryption, Endpoint, FileName, Int,
     JobResources, ObjectKey, Quantity, Region, Remote, SecretKey, TimeZone, UploaderImage,
 };
+use crate::url::UrlParts;
 
 /// Backups of the database.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -88,18 +89,15 @@ pub struct S3 {
 }
 
 impl Endpoint {
-    /// Returns the host in lower case, and the port if there is one.
-    pub(crate) fn host_and_port(&self) -> (String, Option<&str>) {
-        let address = self.as_str().rsplit("://").next().unwrap_or_default();
-        let authority = address.split('/').next().unwrap_or_default();
-        // In `[::1]` the last colon belongs to the address.
-        let parts = authority.rsplit_once(':').filter(|(_, port)| !port.contains(']'));
-        (parts.map_or(authority, |(host, _)| host).to_ascii_lowercase(), parts.map(|(_, port)| port))
+    /// Splits the address. Without a scheme, clients use HTTPS.
+    pub(crate) fn parts(&self) -> UrlParts<'_> {
+        let parts = UrlParts::split(self.as_str());
+        UrlParts { scheme: parts.scheme.or(Some("https")), ..parts }
     }
 
     /// Whether it is Google Cloud Storage, which also speaks S3.
     pub(crate) fn is_google(&self) -> bool {
-        self.host_and_port().0.ends_with(".googleapis.com")
+        self.parts().host.to_ascii_lowercase().ends_with(".googleapis.com")
     }
 }
 

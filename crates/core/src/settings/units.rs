@@ -1,6 +1,7 @@
 //! Conversion of quantities and durations to numbers.
 
 use super::{Duration, Quantity};
+use crate::rqlited::parse_millis;
 
 impl Quantity {
     /// Returns the amount in thousandths of a byte or core, rounded up as by Kubernetes. No quantity that the schema accepts overflows.
@@ -63,24 +64,9 @@ impl Duration {
     /// assert_eq!(Duration::new("1m30s").unwrap().as_millis(), 90_000);
     /// assert_eq!(Duration::new("0.5s").unwrap().as_millis(), 500);
     /// ```
+    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "at most five groups of 99999 h")]
     pub fn as_millis(&self) -> u64 {
-        let mut rest = self.as_str();
-        let mut total = 0.0;
-        while let Some(end) = rest.find(|c: char| c.is_ascii_alphabetic()) {
-            let after = rest[end..].find(|c: char| c.is_ascii_digit()).map_or(rest.len(), |next| end + next);
-            let scale = match &rest[end..after] {
-                "ms" => 1.0,
-                "s" => 1e3,
-                "m" => 60e3,
-                _ => 3_600e3,
-            };
-            total += rest[..end].parse::<f64>().unwrap_or(0.0) * scale;
-            rest = &rest[after..];
-        }
-        #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "at most five groups of 99999 h")]
-        {
-            total as u64
-        }
+        parse_millis(self.as_str()).expect("Go accepts each duration of a setting") as u64
     }
 }
 

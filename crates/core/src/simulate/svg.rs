@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use super::trace::{State, Trace, seconds};
+use crate::html::escape_html;
 
 /// The width of the labels, and of the lanes beside them.
 const LABEL: u64 = 120;
@@ -21,7 +22,8 @@ impl Trace {
         pods.sort_by_key(|name| (name.len(), name.as_str()));
         pods.dedup();
         let height = TOP + LANE * (4 + pods.len() as u64) + 40;
-        let (width, title) = (LABEL + WIDTH + 20, escaped(&format!("{}: {}", self.scenario, self.verdict.in_words())));
+        let (width, title) =
+            (LABEL + WIDTH + 20, escape_html(&format!("{}: {}", self.scenario, self.verdict.in_words())));
         let mut svg = format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\" \
              font-family=\"sans-serif\" font-size=\"12\" role=\"img\">\n<title>{title}</title>\n\
@@ -29,7 +31,7 @@ impl Trace {
              <text x=\"10\" y=\"20\" font-size=\"14\" font-weight=\"bold\">{title}</text>\n"
         );
         for (y, line) in [38, 52].into_iter().zip(self.cause.iter().chain(&self.note)) {
-            let _ = writeln!(svg, "<text x=\"10\" y=\"{y}\">{}</text>", escaped(line));
+            let _ = writeln!(svg, "<text x=\"10\" y=\"{y}\">{}</text>", escape_html(line));
         }
         let colour = |name: &String| {
             let index = pods.iter().position(|pod| *pod == name).unwrap_or(pods.len());
@@ -54,7 +56,7 @@ impl Trace {
     fn mark_steps(&self, svg: &mut String, bottom: u64) {
         for event in self.events.iter().filter(|event| event.step) {
             let (x, pod) = (self.x(event.at), event.pod.as_deref().unwrap_or("all"));
-            let text = escaped(&format!("{} {pod}: {}", seconds(event.at), event.text));
+            let text = escape_html(&format!("{} {pod}: {}", seconds(event.at), event.text));
             let _ = writeln!(
                 svg,
                 "<line x1=\"{x}\" y1=\"{}\" x2=\"{x}\" y2=\"{bottom}\" stroke=\"#000000\" stroke-dasharray=\"2 3\"><title>{text}</title></line>",
@@ -86,7 +88,7 @@ impl Trace {
         bar: impl Fn(&'a State) -> Option<(&'a str, String)>,
     ) {
         let y = TOP + row * LANE;
-        let _ = writeln!(svg, "<text x=\"10\" y=\"{}\">{}</text>", y + 14, escaped(label));
+        let _ = writeln!(svg, "<text x=\"10\" y=\"{}\">{}</text>", y + 14, escape_html(label));
         let ends = self.states.iter().skip(1).map(|state| state.from).chain([self.lasts]);
         let mut bars: Vec<(u64, u64, (&str, String))> = Vec::new();
         for (state, end) in self.states.iter().zip(ends) {
@@ -98,7 +100,7 @@ impl Trace {
         }
         for (from, to, (colour, name)) in bars {
             let (x, width) = (self.x(from), (self.x(to) - self.x(from)).max(1));
-            let title = escaped(&format!("{name} {} to {}", seconds(from), seconds(to)));
+            let title = escape_html(&format!("{name} {} to {}", seconds(from), seconds(to)));
             let _ = writeln!(
                 svg,
                 "<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{}\" fill=\"{colour}\"><title>{}</title></rect>",
@@ -107,8 +109,4 @@ impl Trace {
             );
         }
     }
-}
-
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::str::FromStr;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
-use rqchart_core::internal::CHART_KEY;
+use rqchart_core::internal::{CHART_KEY, split_scheme};
 use rqchart_core::rules::elsewhere::CHART_REFERENCE;
 use serde_json::Value;
 
@@ -40,18 +40,18 @@ pub enum ChartReference {
 impl ChartReference {
     /// The error never repeats the text, which may have a password.
     fn parse(text: &str) -> Result<Self, Box<Finding>> {
-        let result = match text.split_once("://") {
+        let result = match split_scheme(text) {
             _ if text.trim().is_empty() => Err(("the chart's name is empty", EXAMPLES)),
-            None if has_login(text) => Err((
+            (None, _) if has_login(text) => Err((
                 "the address has a login, and lacks oci://",
                 "write oci://HOST/PATH:VERSION, and run `helm registry login HOST`",
             )),
-            None => Ok(Self::Path(text.into())),
-            Some(("oci", _)) if has_login(text) => {
+            (None, _) => Ok(Self::Path(text.into())),
+            (Some("oci"), _) if has_login(text) => {
                 Err(("the address has a login", "remove it, and run `helm registry login HOST`"))
             }
-            Some(("oci", address)) => OciReference::parse(address).map(Self::Registry),
-            Some(_) => Err((
+            (Some("oci"), address) => OciReference::parse(address).map(Self::Registry),
+            (Some(_), _) => Err((
                 "rqchart pulls charts only from OCI registries",
                 "write oci://HOST/PATH:VERSION, or download the archive and write its path",
             )),

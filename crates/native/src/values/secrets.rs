@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 
 use rqchart_core::diagnostic::pointer;
-use rqchart_core::internal::CHART_KEY;
+use rqchart_core::internal::{CHART_KEY, after_schemes};
 use rqchart_core::rules::is_secret_option;
 use rqchart_core::schema::{Reference, Setting};
 use serde_json::{Map, Value, json};
@@ -235,7 +235,7 @@ fn has_plain_secret(text: &str) -> bool {
         authority.split_once('@').is_some_and(|(user, _)| user.contains(':'))
     };
     text.contains("PRIVATE KEY-----")
-        || text.split("://").skip(1).any(has_password)
+        || after_schemes(text).any(has_password)
         || text.split_once('=').is_some_and(|(name, value)| {
             !value.is_empty() && !name.contains(char::is_whitespace) && has_secret_word(name)
         })

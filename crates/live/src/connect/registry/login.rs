@@ -12,6 +12,7 @@ use std::time::Duration;
 use std::{env, fs, thread};
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use rqchart_core::internal::split_scheme;
 use serde_json::Value;
 
 use super::path_variable;
@@ -114,13 +115,14 @@ pub(super) fn is_docker_hub(host: &str) -> bool {
 
 /// Returns the path of a key that is for a repository. That of a whole host is empty.
 fn matching_path<'a>(key: &'a str, host: &str, repository: &str) -> Option<&'a str> {
-    let address = key.split_once("://").map_or(key, |(_, rest)| rest).trim_end_matches('/');
+    let (scheme, address) = split_scheme(key);
+    let address = address.trim_end_matches('/');
     let (named, path) = address.split_once('/').unwrap_or((address, ""));
     if !(named.eq_ignore_ascii_case(host) || is_docker_hub(named) && is_docker_hub(host)) {
         return None;
     }
     // Older programs have written a URL of the API as the key.
-    if key.contains("://") || ["", "v1", "v2"].contains(&path) {
+    if scheme.is_some() || ["", "v1", "v2"].contains(&path) {
         return Some("");
     }
     format!("{repository}/").starts_with(&format!("{path}/")).then_some(path)

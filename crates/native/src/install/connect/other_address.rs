@@ -1,5 +1,6 @@
 //! Finds out whether the key `address` in the users' Secret leads to another release, as it does in a clone.
 
+use rqchart_core::internal::UrlParts;
 use rqchart_core::settings::DnsLabel;
 use rqchart_core::topology::HTTP_PORT;
 
@@ -30,8 +31,7 @@ impl OtherAddress {
     pub fn find(users: &Manifest, objects: &[Manifest]) -> Option<Self> {
         let own = Client::find(objects)?;
         let url = file_text(users, ADDRESS_KEY)?;
-        let authority = url.trim().rsplit("://").next()?.split(['/', '?']).next()?.rsplit('@').next()?;
-        let (host, port) = authority.split_once(':').unwrap_or((authority, ""));
+        let UrlParts { host, port, .. } = UrlParts::split(url.trim());
         let (service, namespace) = match host.split('.').collect::<Vec<_>>()[..] {
             [service] => (service, own.namespace),
             [service, namespace] | [service, namespace, "svc", ..] | [_, service, namespace, "svc", ..] => {
@@ -43,8 +43,9 @@ impl OtherAddress {
         if !is_valid || namespace == own.namespace && has_service(objects, service) {
             return None;
         }
-        let is_like_database =
-            port.parse().is_ok_and(|port| [own.port, HTTP_PORT.into()].contains(&port) || host.ends_with(".svc"));
+        let is_like_database = port
+            .and_then(|port| port.parse().ok())
+            .is_some_and(|port| [own.port, HTTP_PORT.into()].contains(&port) || host.ends_with(".svc"));
         Some(Self {
             host: host.to_owned(),
             service: service.to_owned(),

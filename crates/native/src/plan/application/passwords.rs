@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
+use rqchart_core::internal::url_passwords;
 
 use crate::Manifest;
 use crate::objects::views::entries;
@@ -45,8 +46,7 @@ impl PasswordChange {
 pub fn secret_texts(secret: &Manifest) -> Vec<String> {
     let mut texts: Vec<_> = logins(secret).into_iter().map(|(_, password)| password).collect();
     for value in values(secret) {
-        let in_urls = value.split("://").skip(1).filter_map(|url| Some(url.split_once('@')?.0.split_once(':')?.1));
-        texts.extend(value.lines().map(str::trim).chain(in_urls).map(str::to_owned));
+        texts.extend(value.lines().map(str::trim).chain(url_passwords(&value)).map(str::to_owned));
     }
     texts
 }

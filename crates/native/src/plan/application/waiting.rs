@@ -1,5 +1,6 @@
 //! Decides which objects of the application wait for the database and the first hooks.
 
+use rqchart_core::internal::after_schemes;
 use rqchart_core::plan::{Fate, ObjectChange, ObjectRef};
 
 use super::passwords::PasswordChange;
@@ -81,7 +82,7 @@ fn serves_database(workload: &Manifest, parts: &Parts<'_>) -> bool {
     let is_end = |it: char| !(it.is_ascii_alphanumeric() || it == '-');
     let is_called = |service: &&Manifest| {
         let mut texts = parts.database.iter().filter_map(|object| store_settings(object));
-        texts.any(|text| text.split("://").skip(1).any(|rest| rest.split(is_end).next() == Some(&service.name)))
+        texts.any(|text| after_schemes(&text).any(|rest| rest.split(is_end).next() == Some(&service.name)))
     };
     parts.application.iter().filter(|service| selects(service, workload)).any(is_called)
 }

@@ -1,6 +1,7 @@
 //! Recognizes the values of a Secret that a chart has generated again: keys and passwords that differ at each rendering.
 
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
+use rqchart_core::internal::url_passwords;
 
 use crate::Manifest;
 use crate::objects::views::entries;
@@ -53,8 +54,7 @@ fn named_secrets(text: &str) -> Vec<(&str, &str)> {
     let words = text.split(|it: char| it.is_whitespace() || "\"'=:,;&{}<>".contains(it));
     let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
     let after_names = words.windows(2).filter(|pair| names_secret(pair[0])).map(|pair| (pair[0], pair[1]));
-    let logins = text.split("://").skip(1).filter_map(|url| url.split_once('@')?.0.split_once(':'));
-    after_names.chain(logins.map(|(_, password)| ("password", password))).take(MAX_FOUND).collect()
+    after_names.chain(url_passwords(text).map(|password| ("password", password))).take(MAX_FOUND).collect()
 }
 
 fn names_secret(name: &str) -> bool {

@@ -1,6 +1,7 @@
 //! The files of an exported site: those of the page, with the chart's package, name and description.
 
 use rqchart::{Chart, link};
+use rqchart_core::internal::escape_html;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -72,7 +73,7 @@ fn index(html: &str, name: &str, description: &str) -> String {
     parts.into_iter().fold(html.to_owned(), |html, (start, end, text)| {
         let (before, rest) = html.split_once(start).expect("the page has these elements");
         let (_, after) = rest.split_once(end).expect("they are closed");
-        let escaped = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;");
+        let escaped = escape_html(text);
         format!("{before}{start}{escaped}{end}{after}")
     })
 }
