@@ -51,7 +51,7 @@ describe("importing", () => {
     await expectValue(importField(page), "");
   });
 
-  test("only accepts UTF-8, like the command-line program", async (page) => {
+  test("accepts UTF-8 and UTF-16, like the command-line program", async (page) => {
     await importValues(page, "replicas: 5\n");
     await importButton(page).click();
     const choose = (text, encoding) =>
@@ -61,6 +61,9 @@ describe("importing", () => {
     await choose("\uFEFFlabels: { team: Müller }\n", "utf8");
     await page.getByText("values.yaml was imported.").waitFor();
     await expectValues(page, "labels: { team: Müller }\n");
+    await importButton(page).click();
+    await choose("\uFEFFlabels: { team: Möller }\n", "utf16le");
+    await expectValues(page, "labels: { team: Möller }\n");
   });
 
   test("takes files that are dropped on the page or on the editor", async (page) => {

@@ -21,6 +21,7 @@ use rqchart_core::release::ChartInfo;
 use rqchart_core::settings::{LabelValue, Tag};
 use serde::Deserialize;
 
+use crate::encoding::without_mark;
 use crate::{Error, values};
 
 pub use oci::OciReference;
@@ -217,7 +218,7 @@ impl Chart {
             match Role::of(&path) {
                 Role::Litter => {}
                 Role::Unknown => _ = unused.insert(path, Unused::Unknown),
-                _ => _ = files.insert(path.into(), normalized(text).into()),
+                _ => _ = files.insert(path.into(), normalized(&text).into()),
             }
         }
         let is_helm_chart = helm::is_helm_chart(&files);
@@ -273,7 +274,7 @@ impl Chart {
     /// Returns the chart with another `values.yaml`.
     #[must_use]
     pub fn with_values(mut self, text: &str) -> Self {
-        self.files.insert("values.yaml".into(), normalized(text.to_owned()).into());
+        self.files.insert("values.yaml".into(), normalized(text).into());
         self
     }
 
@@ -462,11 +463,8 @@ pub fn examples() -> impl Iterator<Item = (&'static str, &'static str)> {
 }
 
 /// Returns text with the line ends of Unix and without a byte order mark.
-fn normalized(mut text: String) -> String {
-    if text.starts_with('\u{feff}') {
-        text.remove(0);
-    }
-    if text.contains("\r\n") { text.replace("\r\n", "\n") } else { text }
+fn normalized(text: &str) -> String {
+    without_mark(text).replace("\r\n", "\n")
 }
 
 fn built_in_info() -> ChartInfo {

@@ -2,6 +2,7 @@
 
 pub use crate::application::APPLICATION_FOLDER;
 pub use crate::diff::lines::{Change as LineChange, changes as changed_lines};
+pub use crate::encoding::{InvalidText, decode, decode_lossy, without_mark};
 pub use crate::findings::mark_free_text;
 pub use crate::install::connect::other_address::OtherAddress;
 #[cfg(feature = "load")]

@@ -92,6 +92,7 @@ pub mod cluster;
 mod compat;
 pub mod diff;
 mod document;
+mod encoding;
 mod error;
 pub mod export;
 mod findings;

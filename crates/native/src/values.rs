@@ -52,7 +52,9 @@ pub use merged::Merged;
 pub use set_file::set_file_paths;
 pub(crate) use text::quoted_length;
 
+use crate::encoding::decode;
 use cursor::Cursor;
+use decode::invalid_utf8;
 use findings::{Findings, ParseError};
 use merge::Merger;
 use set::{Assignments, ValueSyntax};
@@ -94,7 +96,7 @@ pub fn merge<'a>(layers: &[Layer<'a>]) -> Merged<'a> {
 /// assert_eq!(values.diagnostics()[0].code.name(), "ambiguous-scalar");
 /// ```
 pub fn file<'a>(name: &str, text: &'a [u8]) -> Merged<'a> {
-    let source = Source::new(name.to_owned(), decode::decode(text).unwrap_or_default());
+    let source = Source::new(name.to_owned(), decode(text).unwrap_or_default());
     merge_sources(vec![source], |merger, sources| merge_file(merger, 0, &sources[0].text, name, text))
 }
 
@@ -142,8 +144,8 @@ fn merge_layer(merger: &mut Merger<'_, '_>, source: u32, text: &str, layer: Laye
 }
 
 fn merge_file(merger: &mut Merger<'_, '_>, source: u32, text: &str, name: &str, bytes: &[u8]) {
-    if decode::decode(bytes).is_none() {
-        merger.findings.add_located(decode::invalid_utf8(name, bytes));
+    if let Err(invalid) = decode(bytes) {
+        merger.findings.add_located(invalid_utf8(name, &invalid));
     }
     for document in yaml::read(source, text, merger.findings) {
         merger.merge_document(document);

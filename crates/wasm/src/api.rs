@@ -23,6 +23,7 @@ mod simulations;
 mod sizes;
 mod written_value;
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use rqchart::values;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -40,6 +41,21 @@ pub fn about() -> String {
 /// Loads the package of a chart, so that releases can name it.
 pub fn load(request: &str) -> String {
     answer(request, |request| charts::load(&request))
+}
+
+/// Returns the text of a file, whose bytes are given as base64. Null if they are no text.
+///
+/// # Example
+///
+/// ```
+/// assert_eq!(rqchart_wasm::api::decode(r#""//5hAA==""#), r#""a""#); // UTF-16
+/// assert_eq!(rqchart_wasm::api::decode(r#""/A==""#), "null"); // Latin-1
+/// ```
+pub fn decode(request: &str) -> String {
+    answer(request, |file: String| {
+        let bytes = BASE64_STANDARD.decode(file).map_err(|error| error.to_string())?;
+        Ok(rqchart::internal::decode(&bytes).ok().map(String::from))
+    })
 }
 
 /// Returns the values in a text, without rendering them. Null if it has syntax errors.

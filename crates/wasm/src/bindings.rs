@@ -46,6 +46,7 @@ text_functions! {
     lint
     trial
     load
+    decode
     parse
     attach
     attached

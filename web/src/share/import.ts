@@ -7,7 +7,7 @@ import type { Json } from "../engine/types.ts";
 import { chart as presentChart, CUSTOM, missingChart } from "../state/chart.ts";
 import { chartNamedIn } from "../state/chart-id.ts";
 import { updatedFrom } from "../state/chart-update.ts";
-import { importChart } from "../state/charts.ts";
+import { base64, importChart } from "../state/charts.ts";
 import { hasPastedManifests, imported, usedExample } from "../state/comparison.ts";
 import { context, draft, isBlank, isLinked, release, releaseNameFor, replaceDraft, setDraft, withChart } from "../state/draft.ts";
 import { editTogether } from "../state/edits.ts";
@@ -134,10 +134,15 @@ export async function importFile(file: File): Promise<void> {
   }
   try {
     const bytes = new Uint8Array(await file.arrayBuffer());
-    // Like the CLI, this accepts UTF-8 only.
-    await (isGzip(bytes) ? importPackage(bytes, file.name) : importText(new TextDecoder("utf-8", { fatal: true }).decode(bytes), file.name));
+    if (isGzip(bytes)) {
+      await importPackage(bytes, file.name);
+      return;
+    }
+    const text = await ask("decode", base64(bytes));
+    if (text === null) notify(TEXT.importing.unreadable(file.name));
+    else await importText(text, file.name);
   } catch {
-    // Another encoding, a folder, or a file that was deleted.
+    // A folder, or a file that was deleted.
     notify(TEXT.importing.unreadable(file.name));
   }
 }

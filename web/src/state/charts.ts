@@ -23,7 +23,7 @@ export const areChartsLoaded = signal(true);
 /** Whether the page can render values that were made for a chart. Without an ID, they are for the draft's chart. */
 export const hasChart = (id: string | undefined): boolean => id === undefined || charts.value.has(id);
 
-const base64 = (bytes: Uint8Array): string => btoa(Array.from(bytes, (byte) => String.fromCodePoint(byte)).join(""));
+export const base64 = (bytes: Uint8Array): string => btoa(Array.from(bytes, (byte) => String.fromCodePoint(byte)).join(""));
 
 async function add(archive: string): Promise<LoadedChart> {
   const own = await loadChart(archive);

@@ -144,8 +144,7 @@ fn render_folder(clusters: &Clusters<'_>) -> Result<Folder, Failure> {
         if !target.starts_with(&root) {
             return Err(Failure::new(format!("{name} is a link that leads out of the Application's folder")));
         }
-        let text = files::read_text(&name)?;
-        let text = text.trim_start_matches('\u{feff}');
+        let text = &files::read_text(&name)?;
         if !objects::is_manifests(text) {
             return Err(Failure::new(format!("{name} has no manifests; move it into another folder")));
         }

@@ -76,7 +76,7 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
     let names: BTreeSet<&str> =
         permissions.keys().map(String::as_str).chain(POD_USERS).filter(|name| *name != "*").collect();
     let mut passwords = match &args.passwords {
-        Some(file) => read_passwords(file, &read_password_file(file)?, &names, &mut problems),
+        Some(file) => read_passwords(file, &files::read_text(file)?, &names, &mut problems),
         None => BTreeMap::new(),
     };
     if !problems.is_empty() {
@@ -174,11 +174,6 @@ fn read_user(argument: &str) -> Result<(String, Vec<Permission>), String> {
         permission.map_err(|_| format!("an unknown permission; there are {}", known.join(", ")))
     };
     Ok((name.to_owned(), words.split(',').map(permission).collect::<Result<_, _>>()?))
-}
-
-/// Editors on Windows begin a file with a byte order mark.
-fn read_password_file(file: &str) -> Result<String, Failure> {
-    Ok(files::read_text(file)?.trim_start_matches('\u{feff}').to_owned())
 }
 
 /// Reads lines such as `app:correct horse battery staple`. Problems name the line only, because any part may be a password.

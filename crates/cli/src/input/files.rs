@@ -5,18 +5,20 @@ use std::io;
 use std::path::{Component, Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use rqchart::internal::files;
+use rqchart::internal::{decode, files};
 use rqchart_core::settings::ServiceName;
 
 use super::{boundary, chart};
 use crate::failure::Failure;
 
-/// Reads a file, or standard input for `-`. UTF-16 text, as Windows programs save it, becomes UTF-8.
+/// Reads a file, or standard input for `-`. Text becomes UTF-8 without a byte order mark. Other bytes stay, such as an archive's.
 pub(crate) fn read(name: &str) -> Result<Vec<u8>, Failure> {
-    read_bytes(name).map(|bytes| files::utf16_text(&bytes).map_or(bytes, String::into_bytes))
+    let bytes = read_bytes(name)?;
+    Ok(decode(&bytes).map(|text| text.into_owned().into_bytes()).unwrap_or(bytes))
 }
 
-fn read_bytes(name: &str) -> Result<Vec<u8>, Failure> {
+/// Reads a file or standard input as it is.
+pub(super) fn read_bytes(name: &str) -> Result<Vec<u8>, Failure> {
     if name == "-" {
         static IS_READ: AtomicBool = AtomicBool::new(false);
         if IS_READ.swap(true, Ordering::Relaxed) {

@@ -80,6 +80,19 @@ fn a_chart_from_a_checkout_on_windows_is_the_same_chart() {
 }
 
 #[test]
+fn utf16_is_converted_in_the_sources_of_a_chart_but_not_in_its_data() {
+    let utf16 = |text: &str| format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>();
+    let workdir = Workdir::new();
+    workdir.write("chart/Chart.yaml", utf16("{name: shop, version: 1.0.0, extends: rqlite}"));
+    workdir.write("chart/values.yaml", utf16("replicas: 5\r\n"));
+    workdir.write("chart/files/data.txt", utf16("data"));
+    let run = workdir.run("rqchart template --chart chart");
+    assert!(run.success().contains("replicas: 5\n"), "{run}");
+    let lint = workdir.run("rqchart lint --chart chart").to_string();
+    assert!(lint.contains("files/data.txt"), "{lint}");
+}
+
+#[test]
 fn a_chart_mounted_from_a_config_map_works() {
     let workdir = Workdir::new();
     workdir.run("rqchart create chart && mkdir mount && mv chart mount/..2026 && ln -s ..2026 mount/..data").success();

@@ -64,7 +64,7 @@ fn files_are_merged_as_by_kubectl_and_the_cluster_is_named() {
         (&format!("KUBECONFIG=remote NO_PROXY=, HTTP_PROXY={server}"), ACCEPTED),
         ("KUBECONFIG=missing", "there is no file missing. Correct or unset $KUBECONFIG"),
         ("KUBECONFIG=good:broken", "cannot use the kubeconfig: broken"),
-        ("KUBECONFIG=cut", "isn't valid UTF-16"),
+        ("KUBECONFIG=cut", "cut is not UTF-8 text"),
         ("KUBECONFIG=empty", "it has no current context"),
         ("KUBECONFIG=no-scheme", "must be a URL such as"),
     ] {

@@ -275,6 +275,14 @@ fn empty_files_several_documents_byte_order_marks_and_crlf_work() {
 }
 
 #[test]
+fn set_file_keeps_a_byte_order_mark() {
+    let workdir = Workdir::new();
+    workdir.write("note", "\u{feff}x");
+    let template = |flag: &str| workdir.run(&format!("rqchart template {flag}")).success().to_owned();
+    assert!(template("--set-file podAnnotations.a=note") == template("--set podAnnotations.a=\u{feff}x"));
+}
+
+#[test]
 fn columns_are_right_after_byte_order_marks_wide_characters_and_crlf() {
     assert_snapshot!(report_on(&[
         "\u{feff}replica: 5\r\nstorage: {größe: '1', size: x}\r\n".as_bytes(),

@@ -6,7 +6,7 @@ use super::code::codes;
 
 codes! {
     InvalidUtf8 "invalid-utf8" {
-        because "A values file isn't UTF-8 text."
+        because "A values file is neither UTF-8 text, nor UTF-16 text with a byte order mark."
         fix "Save the file as UTF-8. Put values that need other bytes into a Secret."
         Error Command r"printf 'clusterDomain: \377' | rqchart lint -f -"
     }

@@ -12,6 +12,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use hyper::Uri;
 use kube::config::{Kubeconfig, KubeconfigError};
+use rqchart::internal::decode;
 use rqchart::internal::views::named;
 use serde_json::{Value, json};
 
@@ -91,9 +92,8 @@ pub(super) fn choose(file: Option<&Path>, name: Option<&str>) -> Result<Context>
 /// Returns `None` if the file doesn't exist.
 fn read(path: &Path) -> Result<Option<Value>> {
     // kube panics for half a character of UTF-16. A pipe can be read only once.
-    let is_cut = |bytes: Vec<u8>| bytes.len() % 2 == 1 && matches!(bytes[..], [0xff, 0xfe, ..] | [0xfe, 0xff, ..]);
-    if path.is_file() && fs::read(path).is_ok_and(is_cut) {
-        return Err(unusable(format!("{} isn't valid UTF-16. Save it as UTF-8", path.display())));
+    if path.is_file() && fs::read(path).is_ok_and(|bytes| decode(&bytes).is_err()) {
+        return Err(unusable(format!("{} is not UTF-8 text. Save it as UTF-8", path.display())));
     }
     match Kubeconfig::read_from(path) {
         Ok(file) => Ok(Some(json!(file))),

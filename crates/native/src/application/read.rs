@@ -8,6 +8,7 @@ use rqchart_yaml::writer;
 use serde_json::{Value, json};
 
 use super::{APPLICATION_FOLDER, Application, Stream};
+use crate::encoding::without_mark;
 use crate::objects::{self, APPLICATION_LABEL, documents, with_object};
 use crate::render::check::finished::reading_findings;
 use crate::{Document, Manifest, Target};
@@ -17,7 +18,7 @@ const PULL_NOTES: [&str; 2] = ["Pulled: ", "Digest: "];
 
 /// Empties the first lines of a text if they are Helm's notes. All other lines keep their numbers.
 pub(super) fn without_pull_notes(text: &str) -> Cow<'_, str> {
-    let start = text.trim_start_matches('\u{feff}');
+    let start = without_mark(text);
     let is_note = |line: &&str| PULL_NOTES.iter().any(|note| line.starts_with(note));
     let notes: Vec<_> = start.split_inclusive('\n').take_while(is_note).collect();
     if notes.is_empty() {

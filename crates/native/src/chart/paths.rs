@@ -1,8 +1,9 @@
 //! What the path of a file means in a chart.
 
-use std::string::FromUtf8Error;
+use std::borrow::Cow;
 
 use super::{CUSTOM_SCHEMA, FOR_HELM};
+use crate::encoding::decode;
 
 /// The names of the template whose text `apply` prints at its end.
 pub(super) const NOTES: [&str; 2] = ["templates/NOTES.txt", "templates/NOTES.txt.tera"];
@@ -78,10 +79,14 @@ impl Role {
         }
     }
 
-    /// Returns the text of such a file, unless it isn't UTF-8. Documentation may have any encoding.
+    /// Returns the text of such a file, unless it has invalid bytes. Data must be UTF-8, because it is never converted.
+    /// Documentation may have any encoding.
     pub fn read(self, bytes: Vec<u8>) -> Option<String> {
-        let lossy = |error: FromUtf8Error| String::from_utf8_lossy(error.as_bytes()).into_owned();
-        String::from_utf8(bytes).map_or_else(|error| (self == Self::Documentation).then(|| lossy(error)), Some)
+        match self {
+            Self::Source => decode(&bytes).ok().map(Cow::into_owned),
+            Self::Documentation => Some(String::from_utf8_lossy(&bytes).into_owned()),
+            _ => String::from_utf8(bytes).ok(),
+        }
     }
 
     /// Whether the file belongs to a chart.

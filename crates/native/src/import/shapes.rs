@@ -3,6 +3,7 @@
 use rqchart_core::diagnostic::{Code, Diagnostic};
 
 use crate::Manifest;
+use crate::encoding::without_mark;
 
 /// The hint for a database whose settings no import can read.
 pub(super) const START_OVER: &str =
@@ -57,7 +58,7 @@ const MARKS: &[(Shape, Option<&str>, &[&str])] = &[
 impl Shape {
     /// Recognizes a text by its lines, because some shapes aren't YAML.
     pub fn from_text(text: &str) -> Option<Self> {
-        let has_line = |start: &str| text.lines().any(|line| line.trim_start_matches('\u{feff}').starts_with(start));
+        let has_line = |start: &str| text.lines().any(|line| without_mark(line).starts_with(start));
         let row = MARKS.iter().find(|(_, kind, starts)| {
             kind.is_none_or(|kind| has_line(&format!("kind: {kind}"))) && starts.iter().all(|start| has_line(start))
         });

@@ -35,17 +35,6 @@ pub fn read_to_limit(input: impl Read, name: &Path) -> Result<Vec<u8>, Error> {
     Ok(bytes)
 }
 
-/// Returns the text of bytes that begin with a byte order mark of UTF-16. `None` for all others.
-pub fn utf16_text(bytes: &[u8]) -> Option<String> {
-    let unit: fn([u8; 2]) -> u16 = match bytes {
-        [0xff, 0xfe, ..] => u16::from_le_bytes,
-        [0xfe, 0xff, ..] => u16::from_be_bytes,
-        _ => return None,
-    };
-    let units = bytes[2..].chunks_exact(2).map(|pair| unit([pair[0], pair[1]]));
-    char::decode_utf16(units).collect::<Result<_, _>>().ok()
-}
-
 /// Returns a path without `.` and `..`. It follows no symbolic link.
 pub fn normalized(path: &Path) -> PathBuf {
     let mut result = PathBuf::new();

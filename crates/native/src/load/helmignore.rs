@@ -6,6 +6,7 @@ use glob::{MatchOptions, Pattern};
 
 use super::files;
 use crate::Error;
+use crate::encoding::decode_lossy;
 
 /// The patterns of a `.helmignore`.
 #[derive(Debug)]
@@ -24,9 +25,8 @@ impl HelmIgnore {
     pub fn read(folder: &Path) -> Result<Self, Error> {
         let file = folder.join(".helmignore");
         let bytes = if file.is_file() { files::read(&file)? } else { Vec::new() };
-        let text = files::utf16_text(&bytes).unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
         let mut warnings = Vec::new();
-        Ok(Self { rules: parse(&text, &mut warnings), warnings })
+        Ok(Self { rules: parse(&decode_lossy(&bytes), &mut warnings), warnings })
     }
 
     /// Whether a path is ignored. That of a folder ends with `/`.
@@ -63,7 +63,7 @@ fn parse(text: &str, warnings: &mut Vec<String>) -> Vec<Rule> {
             has_path: text.contains('/'),
         })
     };
-    let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
+    let lines = text.lines().map(str::trim);
     lines.filter(|line| !line.is_empty() && !line.starts_with('#')).filter_map(rule).collect()
 }
 

@@ -7,6 +7,7 @@ use rqchart_core::diagnostic::Diagnostic;
 use serde_json::{Number, Value};
 
 use super::yaml;
+use crate::encoding::without_mark;
 use crate::values::yaml_text::{finding_in_line, whole};
 
 /// An object or another value in a text, and its first line, from 1.
@@ -54,7 +55,7 @@ pub(crate) fn has_key(text: &str, keys: &[&str]) -> bool {
 
 /// Splits a text at its separators.
 pub(crate) fn parts(text: &str) -> impl Iterator<Item = Part<'_>> {
-    let text_start = text.len() - text.trim_start_matches('\u{feff}').len(); // kubectl ignores a byte order mark, too
+    let text_start = text.len() - without_mark(text).len(); // kubectl ignores a byte order mark, too
     let mut next = Some((text_start, text_start, 1));
     std::iter::from_fn(move || {
         let (start, content, line) = next?;

@@ -33,6 +33,7 @@ use rqchart_core::diagnostic::{Code, dotted};
 use serde_json::{Map, Value};
 
 use super::{Merged, file};
+use crate::encoding::without_mark;
 use change::{Change, keys};
 use editor::Editor;
 pub use move_entry::move_then;
@@ -142,7 +143,7 @@ pub(crate) fn remove_value(values: &mut Value, path: &str) {
 
 /// Splits a text into its byte order mark, which may be missing, and the rest.
 pub(super) fn split_mark(text: &str) -> (&str, &str) {
-    text.split_at(if text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 })
+    text.split_at(text.len() - without_mark(text).len())
 }
 
 /// Reads a text. Refuses one that can't be parsed.

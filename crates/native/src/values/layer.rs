@@ -1,6 +1,8 @@
 //! The sources of values, as the user gives them.
 
-use super::decode::decode;
+use std::borrow::Cow;
+
+use crate::encoding::decode;
 
 /// One source of values: a file, or a flag's argument.
 #[derive(Debug, Clone, Copy)]
@@ -9,7 +11,7 @@ pub enum Layer<'a> {
     File {
         /// The file's name in findings: its path as the user wrote it, or `<stdin>`.
         name: &'a str,
-        /// The file's bytes.
+        /// The file's bytes: UTF-8, or UTF-16 with a byte order mark.
         text: &'a [u8],
     },
     /// `--set-json 'a=[1,2]'`, which replaces `a`, or `--set-json '{"a": [1,2]}'`, which is merged like a file.
@@ -45,15 +47,15 @@ impl<'a> Layer<'a> {
         }
     }
 
-    /// Returns the text of the file or argument. That of a file that isn't UTF-8 is empty.
-    pub(crate) fn text(&self) -> &'a str {
+    /// Returns the text of the file or argument. That of a file with invalid bytes is empty.
+    pub(crate) fn text(&self) -> Cow<'a, str> {
         match *self {
             Self::File { text, .. } => decode(text).unwrap_or_default(),
             Self::SetJson(argument)
             | Self::Set(argument)
             | Self::SetString(argument)
             | Self::SetFile { argument, .. }
-            | Self::SetLiteral(argument) => argument,
+            | Self::SetLiteral(argument) => argument.into(),
         }
     }
 }

@@ -9,6 +9,7 @@ use super::node::{Node, NodeKind};
 use super::set::{Assignments, ValueSyntax};
 use super::source::SourceSpan;
 use super::text::abridge;
+use crate::encoding::decode;
 
 /// Returns the paths in an argument of `--set-file`, for the caller to read.
 ///
@@ -46,7 +47,8 @@ pub(super) fn insert_contents(
         let Some(bytes) = contents.next() else {
             return error(Code::SetSyntax, format!("{} was not read", abridge(path)));
         };
-        let Ok(text) = std::str::from_utf8(bytes) else {
+        // As in Helm, UTF-8 becomes the value byte for byte, with its byte order mark.
+        let Ok(text) = str::from_utf8(bytes).map(Into::into).or_else(|_| decode(bytes)) else {
             return error(Code::InvalidUtf8, format!("{} is not UTF-8 text", abridge(path)));
         };
         *value = Value::from(text);

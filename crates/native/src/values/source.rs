@@ -45,7 +45,7 @@ pub(super) struct Source<'a> {
 }
 
 impl<'a> Source<'a> {
-    pub(super) fn new(name: String, text: &'a str) -> Self {
+    pub(super) fn new(name: String, text: impl Into<Cow<'a, str>>) -> Self {
         Self { name, text: text.into(), lines: OnceLock::new() }
     }
 

@@ -11,6 +11,26 @@ fn file(text: &[u8]) -> Layer<'_> {
     Layer::File { name: "values.yaml", text }
 }
 
+#[test]
+fn files_are_read_in_each_encoding_of_windows() {
+    let text = "\u{feff}a: ä😀\r\nb: yes\r\n";
+    let utf16 = |unit: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(unit).collect::<Vec<_>>();
+    for bytes in [text.into(), utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)] {
+        for merged in [merge(&[file(&bytes)]), super::file("values.yaml", &bytes)] {
+            assert_eq!(merged.values()["a"], "ä😀");
+            let location = merged.diagnostics()[0].location.clone().unwrap();
+            assert_eq!((location.line, location.column, &*location.text), (2, 4, "b: yes"));
+        }
+    }
+}
+
+#[test]
+fn set_file_converts_utf16_and_keeps_the_bytes_of_utf8() {
+    let contents = [b"\xFF\xFEx\0".to_vec(), "\u{feff}x".into()];
+    let merged = merge(&[Layer::SetFile { argument: "a=a,b=b", contents: &contents }]);
+    assert_eq!(*merged.values(), json!({ "a": "x", "b": "\u{feff}x" }));
+}
+
 /// Text made of characters that are special in YAML or `--set`.
 pub(super) fn syntax() -> impl Strategy<Value = String> {
     let pieces = [

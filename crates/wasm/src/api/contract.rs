@@ -64,6 +64,7 @@ impl Types {
 
     fn add_value_calls(&mut self) {
         self.json::<charts::LoadRequest, charts::OwnChart>("load", "Loads a chart, so that releases can name it.");
+        self.json::<String, Option<String>>("decode", "Returns the text of a file in base64. Null if it is no text.");
         self.json::<String, Vec<Value>>(
             "parse",
             "Returns the values in a text, as the only entry. Null if it has syntax errors.",

@@ -6,8 +6,9 @@ use clap::Args;
 use rqchart_core::settings::Username;
 use rqchart_live::{UserEdit, UsersChange};
 
-use super::{read_password_file, read_passwords, read_users, warn_of_open_access};
+use super::{read_passwords, read_users, warn_of_open_access};
 use crate::failure::Failure;
+use crate::input::files;
 use crate::input::random;
 use crate::live::{self, ConnectionArgs};
 use crate::output::print_prose;
@@ -66,7 +67,7 @@ fn read_edits(args: &EditArgs) -> Result<Vec<UserEdit>, Failure> {
         granted.keys().map(String::as_str).chain(renewed.iter().map(Username::as_str)).collect();
     let twice = removed.iter().filter(|name| names.contains(name.as_str()));
     problems.extend(twice.map(|name| format!("the user {name} can't be both changed and removed")));
-    let text = args.passwords.as_deref().map(read_password_file).transpose()?.unwrap_or_default();
+    let text = args.passwords.as_deref().map(files::read_text).transpose()?.unwrap_or_default();
     if args.passwords.is_some() && text.trim().is_empty() {
         problems.push("--passwords is empty; for random passwords, leave it out".to_owned());
     }

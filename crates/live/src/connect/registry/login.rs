@@ -12,6 +12,7 @@ use std::time::Duration;
 use std::{env, fs, thread};
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use rqchart::internal::decode_lossy;
 use rqchart_core::internal::split_scheme;
 use serde_json::Value;
 
@@ -85,9 +86,7 @@ fn read(file: &Path) -> Result<Value, String> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Value::Null),
         result => result.map_err(|error| format!("it can't be read: {}", error.kind()))?,
     };
-    let text =
-        rqchart::internal::files::utf16_text(&bytes).unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
-    match text.trim_start_matches('\u{feff}').trim() {
+    match decode_lossy(&bytes).trim() {
         "" => Ok(Value::Null),
         text => serde_json::from_str(text).map_err(|error| format!("line {} isn't valid JSON", error.line())),
     }

@@ -7,6 +7,7 @@ use rqchart_yaml::scanner;
 use saphyr_parser::{Event, ScalarStyle};
 
 use super::intended::{File, Intended, Placed, Role, exact_text};
+use crate::encoding::without_mark;
 use crate::render::own_chart::lint::Remark;
 use crate::render::own_chart::writing::placeholders::{Origin, Recording, START, Written, is_word, needs_quotes};
 use crate::render::own_chart::writing::slots::{Slot, layout};
@@ -123,8 +124,7 @@ impl Comparison<'_> {
     fn forbidden_character(&self) -> Option<Remark> {
         let is_forbidden =
             |c: char| c.is_control() && !"\t\n\r".contains(c) || "\u{2028}\u{2029}\u{feff}\u{fffe}\u{ffff}".contains(c);
-        let character =
-            self.file.actual.trim_start_matches('\u{feff}').chars().find(|c| is_forbidden(*c) && !self.file.is_json)?;
+        let character = without_mark(self.file.actual).chars().find(|c| is_forbidden(*c) && !self.file.is_json)?;
         let has_it = |placed: &&Placed<'_>| {
             let own_text = self
                 .recording

@@ -11,6 +11,7 @@ use saphyr_parser::{Event, ScalarStyle};
 use serde_json::Value;
 
 use super::intended::EXTENSIONS;
+use crate::encoding::without_mark;
 use crate::render::Job;
 use crate::render::own_chart::lint::MAX_FINDINGS;
 use crate::render::own_chart::lint::entries::{self, Entry};
@@ -73,7 +74,7 @@ fn is_json(name: &str) -> bool {
 }
 
 fn find_fault(name: &str, text: &str) -> Option<Fault> {
-    let text = text.trim_start_matches('\u{feff}');
+    let text = without_mark(text);
     if text.trim().is_empty() || !EXTENSIONS.iter().any(|extension| name.ends_with(extension)) {
         return None;
     }
