@@ -191,7 +191,7 @@ describe("a link", () => {
     ["1b64549", "v=1,s=ATMAzP97InJlbGVhc2UiOnsibmFtZSI6InJxZGIifSwidmFsdWVzIjp7InJlcGxpY2FzIjo1fX0", "rqdb", 5],
     ["06189c1", "v=1,s=q1YqS8wpTS1WsqpWKkotyMlMTgSyzWtrAQ", "rqlite", 7],
     ["c343ead", "v=1,s=ATMAzP97InJlbGVhc2UiOnsibmFtZSI6InNob3AifSwidmFsdWVzIjp7InJlcGxpY2FzIjo1fX0", "shop", 5],
-    ["2432175, 1810a04, f7bfeea, dab6869, e726374, 3d69d9f or 70acdab", "v=1,running,s=ATMAzP97InJlbGVhc2UiOnsibmFtZSI6InNob3AifSwidmFsdWVzIjp7InJlcGxpY2FzIjo1fX0", "shop", 5],
+    ["2432175, 1810a04, f7bfeea, dab6869, e726374, 3d69d9f, 70acdab or 3d7f754", "v=1,running,s=ATMAzP97InJlbGVhc2UiOnsibmFtZSI6InNob3AifSwidmFsdWVzIjp7InJlcGxpY2FzIjo1fX0", "shop", 5],
   ]) {
     test(`of the release ${commit} opens with its values`, async (page) => {
       await expectValues(page, `replicas: ${count}\n`);

@@ -76,7 +76,7 @@ fn each_command_for_a_cluster_refuses_another_target_of_helm() {
         "rollback a 1 --yes",
         "delete a --yes",
         "uninstall a --yes",
-        "restore a backup.sqlite --yes",
+        "restore a --from backup.sqlite --yes",
         "recover a --yes",
         "backup a",
         "shell a -c VACUUM",
@@ -88,9 +88,9 @@ fn each_command_for_a_cluster_refuses_another_target_of_helm() {
         "get values a",
         "get manifest a",
         "get hooks a",
-        "users edit a --remove app --yes",
+        "users edit -r a --remove app --yes",
         "plan --from-cluster -r a values.yaml",
-        "import manifests --release a",
+        "import manifests --from-cluster -r a",
     ];
     let conflicts = [
         ("HELM_NAMESPACE=db", "HELM_NAMESPACE is db, but rqchart ignores it and uses the namespace default"),

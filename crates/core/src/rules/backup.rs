@@ -181,7 +181,7 @@ pub(super) fn scheduled_objects(topology: &Topology, findings: &mut Vec<Diagnost
     }
 }
 
-/// With a copy of the chart of 1810a04 or before, pod 0 opens its port only after the download. The startup probe must wait for that.
+/// With a copy of the chart that has no `restore.sh`, pod 0 opens its port only after the download. The startup probe must wait for that.
 pub(super) fn startup_probe(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let probe = topology.voters.pod.probes.startup.as_ref();
     let Some((probe, download)) = probe.zip(topology.settings.restore.download_seconds()) else { return };

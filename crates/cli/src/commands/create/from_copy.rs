@@ -11,9 +11,9 @@ use serde_json::{Map, Value};
 use super::merge;
 use crate::failure::Failure;
 
-/// The charts of the released commits, the newest first. CONTRIBUTING.md says how to add one.
-/// 3d69d9f and 70acdab have the chart of e726374.
-const RELEASED: [(&str, &[u8]); 8] = [
+/// The charts of the released commits that have changed the chart, the newest first. CONTRIBUTING.md says how to add one.
+const RELEASED: [(&str, &[u8]); 9] = [
+    ("3d7f754", include_bytes!("../../../released_charts/3d7f754.tgz")),
     ("e726374", include_bytes!("../../../released_charts/e726374.tgz")),
     ("dab6869", include_bytes!("../../../released_charts/dab6869.tgz")),
     ("f7bfeea", include_bytes!("../../../released_charts/f7bfeea.tgz")),

@@ -34,11 +34,12 @@ pub(super) fn script(field: &Field<'_>) -> Effect {
 
 /// Returns the index of the newest released version that has these scripts. The built-in scripts come after all of them.
 fn newest_version(files: &Labels) -> Option<usize> {
+    let versions = released::versions();
     let own = embedded_files().filter_map(|(path, text)| Some((path.strip_prefix("scripts/")?, text)));
     if are_scripts(files, &own.collect::<Vec<_>>(), |text, known| text == known) {
-        return Some(released::SCRIPTS.len());
+        return Some(versions.len());
     }
-    released::SCRIPTS.iter().rposition(|version| are_scripts(files, version, |text, known| checksum([text]) == known))
+    versions.iter().rposition(|version| are_scripts(files, version, |text, known| checksum([text]) == known))
 }
 
 fn are_scripts(files: &Labels, version: &[(&str, &str)], is_same: fn(&str, &str) -> bool) -> bool {
