@@ -1476,6 +1476,8 @@ export interface ZipRequest {
 export interface Calls {
   /** Loads a chart, so that releases can name it. */
   load: [request: LoadRequest, answer: OwnChart];
+  /** Returns the text of a file in base64. Null if it is no text. */
+  decode: [request: string, answer: string | null];
   /** Returns the values in a text, as the only entry. Null if it has syntax errors. */
   parse: [request: string, answer: Json[]];
   /** Renders values: findings, manifests, picture. */
