@@ -13,7 +13,7 @@ pub struct InvalidText {
     pub(crate) offset: usize,
 }
 
-/// Decodes UTF-8, or UTF-16 with a byte order mark, as Windows programs save it. The text has no mark.
+/// Decodes UTF-8, or UTF-16 with a byte order mark, as Windows programs save it. The text has no mark. UTF-8 is borrowed.
 ///
 /// `UTF_8.decode` does the same, but links the decoders and tables of all encodings. They would add 110 KB to the page's download.
 ///

@@ -78,7 +78,7 @@ impl Content {
     }
 
     fn manifests(files: Vec<File>, folder: Option<PathBuf>) -> Result<Self, Failure> {
-        let text = |(name, bytes): File| files::to_text(&name, bytes).map(|text| (name, text));
+        let text = |(name, bytes): File| files::to_text(&name, &bytes).map(|text| (name, text));
         Ok(Self::Manifests(files.into_iter().map(text).collect::<Result<_, _>>()?, folder))
     }
 }

@@ -1,5 +1,6 @@
 //! Reads files and standard input.
 
+use std::borrow::Cow;
 use std::fs;
 use std::io;
 use std::path::{Component, Path, PathBuf};
@@ -11,14 +12,13 @@ use rqchart_core::settings::ServiceName;
 use super::{boundary, chart};
 use crate::failure::Failure;
 
-/// Reads a file, or standard input for `-`. Text becomes UTF-8 without a byte order mark. Other bytes stay, such as an archive's.
+/// Reads a file, or standard input for `-`. UTF-16 text becomes UTF-8. All other bytes stay, because `--set-file` and archives need them.
 pub(crate) fn read(name: &str) -> Result<Vec<u8>, Failure> {
     let bytes = read_bytes(name)?;
-    Ok(decode(&bytes).map(|text| text.into_owned().into_bytes()).unwrap_or(bytes))
+    Ok(if let Ok(Cow::Owned(converted)) = decode(&bytes) { converted.into_bytes() } else { bytes })
 }
 
-/// Reads a file or standard input as it is.
-pub(super) fn read_bytes(name: &str) -> Result<Vec<u8>, Failure> {
+fn read_bytes(name: &str) -> Result<Vec<u8>, Failure> {
     if name == "-" {
         static IS_READ: AtomicBool = AtomicBool::new(false);
         if IS_READ.swap(true, Ordering::Relaxed) {
@@ -47,11 +47,11 @@ pub(crate) fn entries(dir: &Path) -> Result<Vec<fs::DirEntry>, Failure> {
 }
 
 pub(crate) fn read_text(name: &str) -> Result<String, Failure> {
-    to_text(name, read(name)?)
+    to_text(name, &read_bytes(name)?)
 }
 
-pub(crate) fn to_text(name: &str, bytes: Vec<u8>) -> Result<String, Failure> {
-    String::from_utf8(bytes).map_err(|_| Failure::new(format!("{} is not UTF-8 text", display_name(name))))
+pub(crate) fn to_text(name: &str, bytes: &[u8]) -> Result<String, Failure> {
+    decode(bytes).map(Cow::into_owned).map_err(|_| Failure::new(format!("{} is not UTF-8 text", display_name(name))))
 }
 
 /// Returns a file's name as reports show it.

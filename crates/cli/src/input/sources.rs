@@ -10,7 +10,7 @@ use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use rqchart_core::rules::elsewhere::EMPTY_INPUT;
 use serde_json::Value;
 
-use super::files::{display_name, is_pipe, read_bytes};
+use super::files::{display_name, is_pipe};
 use crate::failure::Failure;
 use crate::flags::ValueArgs;
 use crate::report;
@@ -33,13 +33,14 @@ pub(crate) struct Sources<'a> {
 }
 
 impl<'a> Sources<'a> {
-    /// Reads the files of `-f` with `read_file`, and those of `--set-file` as they are. Reports all files that can't be read.
+    /// Reads every file with `read_file`, and reports all files that can't be read.
     pub(crate) fn read(
         args: &'a ValueArgs,
         read_file: &mut dyn FnMut(&str) -> Result<Vec<u8>, Failure>,
     ) -> Result<Self, Failure> {
         let (mut failures, mut empty_pipes) = (Vec::new(), Vec::new());
-        let mut check = |name: &str, content: Result<Vec<u8>, Failure>| {
+        let mut read = |name: &str| {
+            let content = read_file(name);
             match &content {
                 Err(failure) => failures.push(failure.to_string()),
                 Ok(bytes) if bytes.trim_ascii().is_empty() && is_pipe(name) => empty_pipes.push(name.to_owned()),
@@ -50,7 +51,7 @@ impl<'a> Sources<'a> {
         };
         let (mut files, mut application) = (Vec::new(), Application::default());
         for name in &args.files {
-            let bytes = check(name, read_file(name));
+            let bytes = read(name);
             match str::from_utf8(&bytes) {
                 Ok(text) if Application::accepts(text) => application.add(display_name(name), text),
                 _ => files.push((display_name(name), bytes)),
@@ -59,8 +60,7 @@ impl<'a> Sources<'a> {
         let preset = |name: &String| Ok((format!("--preset {name}"), example(name)?));
         let presets = args.presets.iter().map(preset).collect::<Result<_, Failure>>()?;
         let set_file_paths = args.set_file.iter().map(|argument| values::set_file_paths(argument));
-        let set_files =
-            set_file_paths.map(|paths| paths.iter().map(|path| check(path, read_bytes(path))).collect()).collect();
+        let set_files = set_file_paths.map(|paths| paths.iter().map(|path| read(path)).collect()).collect();
         let open = |link: &String| {
             let state = link::open(link)?;
             let text = state.text();

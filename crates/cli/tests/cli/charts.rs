@@ -85,11 +85,12 @@ fn utf16_is_converted_in_the_sources_of_a_chart_but_not_in_its_data() {
     let workdir = Workdir::new();
     workdir.write("chart/Chart.yaml", utf16("{name: shop, version: 1.0.0, extends: rqlite}"));
     workdir.write("chart/values.yaml", utf16("replicas: 5\r\n"));
-    workdir.write("chart/files/data.txt", utf16("data"));
     let run = workdir.run("rqchart template --chart chart");
     assert!(run.success().contains("replicas: 5\n"), "{run}");
-    let lint = workdir.run("rqchart lint --chart chart").to_string();
-    assert!(lint.contains("files/data.txt"), "{lint}");
+    workdir.write("chart/files/data.txt", utf16("data"));
+    workdir.write("chart/templates/data.yaml.tera", utf16(r#"data: {{ file(path="data.txt") }}"#));
+    let run = workdir.run("rqchart template --chart chart");
+    assert!(run.code != 0 && run.to_string().contains("UTF-8"), "{run}");
 }
 
 #[test]

@@ -78,7 +78,7 @@ fn each_command_for_a_cluster_refuses_another_target_of_helm() {
         "uninstall a --yes",
         "restore a --from backup.sqlite --yes",
         "recover a --yes",
-        "backup a",
+        "backup a --job",
         "shell a -c VACUUM",
         "test",
         "status a",

@@ -198,7 +198,7 @@ fn released_packages_open_and_render() {
         for chart in ["--chart shop.tgz", "--chart shop", "-f clusters/rqdb.yaml"] {
             let run = workdir.run(&format!("rqchart template rqdb {chart}"));
             for kind in ["StatefulSet", "Deployment"].iter().chain(hooks) {
-                assert!(run.success().contains(&format!("\nkind: {kind}\n")), "{kind}: {run}");
+                assert!(run.code == 0 && run.stdout().contains(&format!("\nkind: {kind}\n")), "{kind}: {run}");
             }
         }
     }
