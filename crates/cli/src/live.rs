@@ -13,6 +13,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
+use jiff::SignedDuration;
 use rqchart_core::internal::diagnostic::printable;
 use rqchart_live::{Cluster, Login, Options, Progress, Release};
 
@@ -56,9 +57,6 @@ pub(crate) struct ConnectionArgs {
     /// Log each request to the API server and to rqlited, without bodies and credentials
     #[arg(long)]
     debug: bool,
-    /// Whether to refuse instead of warn if a variable of Helm names another target.
-    #[arg(skip)]
-    is_strict: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -71,21 +69,12 @@ pub(crate) enum Format {
 }
 
 pub(crate) fn parse_seconds(text: &str) -> Result<u32, &'static str> {
-    const UNITS: [(char, u32); 3] = [('h', 3600), ('m', 60), ('s', 1)];
-    let add = |sum: u32, part: &str| {
-        let (number, factor) = UNITS.iter().find_map(|(unit, factor)| Some((part.strip_suffix(*unit)?, *factor)))?;
-        number.parse::<u32>().ok()?.checked_mul(factor)?.checked_add(sum)
-    };
-    let seconds = text.parse().ok().or_else(|| text.split_inclusive(char::is_alphabetic).try_fold(0, add));
+    let with_units = || text.parse::<SignedDuration>().ok()?.as_secs().try_into().ok();
+    let seconds = text.parse().ok().or_else(with_units);
     seconds.filter(|seconds| *seconds > 0).ok_or("write a time of at least one second, such as 600, 90s, 5m or 1h30m")
 }
 
 impl ConnectionArgs {
-    /// Returns the same for a command that refuses to run if a variable of Helm names another target. Released commands only warn.
-    pub(crate) fn strict(&self) -> Self {
-        Self { is_strict: true, ..self.clone() }
-    }
-
     /// Connects, and does some work. Ctrl-C ends it, removes its temporary files, and releases its lock.
     pub(crate) fn run(&self, work: impl AsyncFnOnce(Cluster) -> Result<Verdict, Failure>) -> Result<Verdict, Failure> {
         self.run_with(show, async |cluster| {
@@ -118,40 +107,16 @@ impl ConnectionArgs {
         }
         let result = runtime::block_on(async {
             let cluster = Cluster::connect(options).await?;
-            self.check_target(&cluster)?;
+            let context = || cluster.context().map(str::to_owned);
+            helm_variables::check_target(&self.cluster, context, self.namespace.as_deref(), cluster.namespace())?;
             Box::pin(work(cluster)).await
         })?;
         end_bar();
         result
     }
-
-    /// Refuses or warns if a variable of Helm names another target, and no flag decides.
-    fn check_target(&self, cluster: &Cluster) -> Result<(), Failure> {
-        let mut conflicts = Vec::new();
-        if self.cluster.context.as_deref().is_none_or(str::is_empty) {
-            conflicts.extend(helm_variables::other_context(cluster.context()));
-            conflicts.extend(helm_variables::other_access());
-        }
-        if self.namespace.is_none() {
-            conflicts.extend(helm_variables::other_namespace(cluster.namespace()));
-        }
-        if self.is_strict && !conflicts.is_empty() {
-            conflicts.push("This command refuses to guess, so nothing was done".to_owned());
-            return Err(Failure::list(&conflicts));
-        }
-        for conflict in &conflicts {
-            report::warning(conflict);
-        }
-        Ok(())
-    }
 }
 
 impl ClusterArgs {
-    /// See [`ConnectionArgs::strict`].
-    pub(crate) fn strict(&self) -> Self {
-        Self { connection: self.connection.strict(), ..self.clone() }
-    }
-
     pub(crate) fn run(&self, work: impl AsyncFnOnce(Cluster) -> Result<Verdict, Failure>) -> Result<Verdict, Failure> {
         self.connection.run(work)
     }
@@ -250,8 +215,8 @@ mod tests {
 
     #[test]
     fn a_timeout_has_units_or_is_seconds() {
-        assert_eq!(["600", "90s", "5m", "1h30m0s"].map(parse_seconds), [600, 90, 300, 5400].map(Ok));
-        for text in ["", "0", "0s", "m", "5ms", "1m30", "-5s", "1.5m", "9999999h"] {
+        assert_eq!(["600", "90s", "5m", "1h30m0s", "1.5m"].map(parse_seconds), [600, 90, 300, 5400, 90].map(Ok));
+        for text in ["", "0", "0s", "m", "5ms", "1m30", "-5s", "1d", "9999999h"] {
             assert!(parse_seconds(text).is_err(), "{text}");
         }
     }

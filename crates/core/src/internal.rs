@@ -9,6 +9,7 @@ pub use crate::capacity::volume::{
     size_with as volume_size_with,
 };
 pub use crate::diagnostic::hide::hide_texts;
+pub use crate::html::escape_html;
 pub use crate::plan::model::field::{ChangedField, ClaimField, PodField};
 pub use crate::plan::model::identity::GroupKind;
 pub use crate::plan::model::role::ObjectRole;
@@ -20,10 +21,10 @@ pub use crate::schedule::{DAY, longest_gap};
 pub use crate::schema::chart_key::{CHART_KEY, remove_chart_key, with_chart_key};
 pub use crate::schema::custom::{CUSTOM, CustomSchema};
 pub use crate::topology::access::{helper_mount, is_harmful_without_password, password_key};
-pub use crate::topology::alerts::{CAPACITY_ALERT, CERTIFICATE_ALERT};
 pub use crate::topology::arguments::{flag_value, split_flag};
 pub use crate::topology::limits::{LARGE_STACKS, is_on_volume};
 pub use crate::topology::probes::MIN_SCRIPT_TIMEOUT;
+pub use crate::url::{UrlParts, after_schemes, passwords as url_passwords, split_scheme};
 
 /// The users that pods log in as.
 pub const POD_USERS: [&str; 3] = [PROBE_USER, MEMBER_USER, BACKUP_USER];

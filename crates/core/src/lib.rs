@@ -30,6 +30,7 @@ pub mod capacity;
 pub mod diagnostic;
 #[expect(missing_docs, reason = "it is internal")]
 mod features;
+mod html;
 #[expect(missing_docs, reason = "it is internal")]
 mod ids;
 #[doc(hidden)]
@@ -55,3 +56,4 @@ pub mod simulate;
 mod sql;
 pub mod summary;
 pub mod topology;
+mod url;

@@ -5,6 +5,7 @@
 pub use crate::application::{APPLICATION_FOLDER, ApplicationExt};
 pub use crate::connect::other_address::OtherAddress;
 pub use crate::diff::lines::{Change as LineChange, changes as changed_lines};
+pub use crate::encoding::{InvalidText, decode, decode_lossy, without_mark};
 pub use crate::findings::mark_free_text;
 #[cfg(feature = "load")]
 pub use crate::load::{files, helmignore::HelmIgnore, load_checked, named::resolve as resolve_path};

@@ -90,6 +90,7 @@ mod chart;
 mod connect;
 mod diff;
 mod document;
+mod encoding;
 mod error;
 mod export;
 mod findings;

@@ -1,19 +1,21 @@
 //! Reads files and standard input.
 
+use std::borrow::Cow;
 use std::fs;
 use std::io;
 use std::path::{Component, Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use rqchart::internal::files;
+use rqchart::internal::{decode, files};
 use rqchart_core::settings::ServiceName;
 
 use super::{boundary, chart};
 use crate::failure::Failure;
 
-/// Reads a file, or standard input for `-`. UTF-16 text, as Windows programs save it, becomes UTF-8.
+/// Reads a file, or standard input for `-`. UTF-16 text becomes UTF-8. All other bytes stay, because `--set-file` and archives need them.
 pub(crate) fn read(name: &str) -> Result<Vec<u8>, Failure> {
-    read_bytes(name).map(|bytes| files::utf16_text(&bytes).map_or(bytes, String::into_bytes))
+    let bytes = read_bytes(name)?;
+    Ok(if let Ok(Cow::Owned(converted)) = decode(&bytes) { converted.into_bytes() } else { bytes })
 }
 
 fn read_bytes(name: &str) -> Result<Vec<u8>, Failure> {
@@ -45,11 +47,11 @@ pub(crate) fn entries(dir: &Path) -> Result<Vec<fs::DirEntry>, Failure> {
 }
 
 pub(crate) fn read_text(name: &str) -> Result<String, Failure> {
-    to_text(name, read(name)?)
+    to_text(name, &read_bytes(name)?)
 }
 
-pub(crate) fn to_text(name: &str, bytes: Vec<u8>) -> Result<String, Failure> {
-    String::from_utf8(bytes).map_err(|_| Failure::new(format!("{} is not UTF-8 text", display_name(name))))
+pub(crate) fn to_text(name: &str, bytes: &[u8]) -> Result<String, Failure> {
+    decode(bytes).map(Cow::into_owned).map_err(|_| Failure::new(format!("{} is not UTF-8 text", display_name(name))))
 }
 
 /// Returns a file's name as reports show it.

@@ -6,9 +6,11 @@
 use std::slice;
 
 use rqchart_core::internal::diagnostic::printable;
+use rqchart_core::internal::escape_html;
 
 use super::checked::{Checked, unique};
-use super::text::{self, Style};
+use super::text;
+use super::text::Style;
 use crate::verdict::Verdict;
 
 pub(crate) fn report(checked: &[Checked], strict: bool) -> String {
@@ -78,6 +80,5 @@ fn case(checked: &Checked, has_failed: bool) -> String {
 
 /// Escapes text for XML. It must be printable, because XML can't contain control characters.
 fn escape(text: &str) -> String {
-    let text = text.replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}"); // these neither
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+    escape_html(&text.replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}")) // these neither
 }

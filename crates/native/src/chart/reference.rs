@@ -5,13 +5,14 @@ use std::path::PathBuf;
 use std::str::FromStr;
 
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::internal::CHART_KEY;
 use rqchart_core::internal::rules::elsewhere::CHART_REFERENCE;
+use rqchart_core::internal::{CHART_KEY, split_scheme};
 use serde_json::Value;
 
 use super::oci::OciReference;
+use crate::values;
 use crate::values::secrets::has_login;
-use crate::values::{self, Layer, Merged};
+use crate::values::{Layer, Merged};
 
 const POINTER: &str = "/chart";
 const EXAMPLES: &str =
@@ -40,18 +41,18 @@ pub enum ChartReference {
 impl ChartReference {
     /// The error never repeats the text, which may have a password.
     fn parse(text: &str) -> Result<Self, Box<Finding>> {
-        let result = match text.split_once("://") {
+        let result = match split_scheme(text) {
             _ if text.trim().is_empty() => Err(("the chart's name is empty", EXAMPLES)),
-            None if has_login(text) => Err((
+            (None, _) if has_login(text) => Err((
                 "the address has a login, and lacks oci://",
                 "write oci://HOST/PATH:VERSION, and run `helm registry login HOST`",
             )),
-            None => Ok(Self::Path(text.into())),
-            Some(("oci", _)) if has_login(text) => {
+            (None, _) => Ok(Self::Path(text.into())),
+            (Some("oci"), _) if has_login(text) => {
                 Err(("the address has a login", "remove it, and run `helm registry login HOST`"))
             }
-            Some(("oci", address)) => OciReference::parse(address).map(Self::Registry),
-            Some(_) => Err((
+            (Some("oci"), address) => OciReference::parse(address).map(Self::Registry),
+            (Some(_), _) => Err((
                 "rqchart pulls charts only from OCI registries",
                 "write oci://HOST/PATH:VERSION, or download the archive and write its path",
             )),

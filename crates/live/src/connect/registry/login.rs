@@ -12,6 +12,8 @@ use std::time::Duration;
 use std::{env, fs, thread};
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use rqchart::internal::decode_lossy;
+use rqchart_core::internal::split_scheme;
 use serde_json::Value;
 
 use super::path_variable;
@@ -84,9 +86,7 @@ fn read(file: &Path) -> Result<Value, String> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Value::Null),
         result => result.map_err(|error| format!("it can't be read: {}", error.kind()))?,
     };
-    let text =
-        rqchart::internal::files::utf16_text(&bytes).unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
-    match text.trim_start_matches('\u{feff}').trim() {
+    match decode_lossy(&bytes).trim() {
         "" => Ok(Value::Null),
         text => serde_json::from_str(text).map_err(|error| format!("line {} isn't valid JSON", error.line())),
     }
@@ -114,13 +114,14 @@ pub(super) fn is_docker_hub(host: &str) -> bool {
 
 /// Returns the path of a key that is for a repository. That of a whole host is empty.
 fn matching_path<'a>(key: &'a str, host: &str, repository: &str) -> Option<&'a str> {
-    let address = key.split_once("://").map_or(key, |(_, rest)| rest).trim_end_matches('/');
+    let (scheme, address) = split_scheme(key);
+    let address = address.trim_end_matches('/');
     let (named, path) = address.split_once('/').unwrap_or((address, ""));
     if !(named.eq_ignore_ascii_case(host) || is_docker_hub(named) && is_docker_hub(host)) {
         return None;
     }
     // Older programs have written a URL of the API as the key.
-    if key.contains("://") || ["", "v1", "v2"].contains(&path) {
+    if scheme.is_some() || ["", "v1", "v2"].contains(&path) {
         return Some("");
     }
     format!("{repository}/").starts_with(&format!("{path}/")).then_some(path)
