@@ -6,12 +6,14 @@
 //! RQCHART_COMMIT=e726374 cargo test --workspace --test runs released::record -- --ignored
 //! ```
 
+use std::collections::BTreeMap;
+use std::ops::ControlFlow::Break;
 use std::sync::{Arc, LazyLock, Mutex};
 
 use rqchart_live::RevisionStatus::{self, Reverted, Succeeded, Unfinished};
 use rqchart_tests::sample::{is_quick, sample};
 
-use crate::person::{Person, block_on, chart, folder, namespace};
+use crate::person::{Person, block_on, chart, desired, folder, namespace};
 use crate::recording::{self, Recording, States};
 use crate::server::Server;
 
@@ -142,6 +144,35 @@ fn a_rollback_ends_a_released_upgrade() {
                 if before.contains("web 2") { "undo 1, web 1" } else { "undo 1" },
                 "{commit}: {before}"
             );
+        }
+    }
+}
+
+/// The migration of a revision happens in memory, also for a command that plans a change.
+#[test]
+fn reading_a_released_state_writes_nothing() {
+    let folder = folder(&[]);
+    for (commit, recording) in &*RECORDED {
+        // The last state of each case has the most revisions and progress.
+        let states: BTreeMap<_, _> = recording.names().zip(0..).collect();
+        for (name, index) in sample(states) {
+            let server = recording.state(index);
+            let before = server.versions();
+            block_on(async {
+                let person = Person::new(&server, &folder, |_| {});
+                let cluster = &person.cluster;
+                cluster.history("rqdb").await.unwrap();
+                Box::pin(cluster.list(false)).await.unwrap();
+                // These may refuse, as during an install.
+                _ = Box::pin(cluster.current_values("rqdb")).await;
+                _ = Box::pin(cluster.earlier_state("rqdb", None)).await;
+                _ = Box::pin(cluster.prepare_delete("rqdb", false)).await;
+                _ = Box::pin(cluster.deploy_with(&desired("--app 3"), &person.options(""), async |_| Break(()))).await;
+                if let Ok(release) = cluster.release(Some("rqdb")).await {
+                    _ = Box::pin(release.status()).await;
+                }
+            });
+            assert_eq!(server.versions(), before, "{commit}: {name}");
         }
     }
 }

@@ -14,6 +14,7 @@ mod judge;
 pub(crate) mod model;
 pub(crate) mod order;
 pub(crate) mod shell;
+pub(crate) mod stored;
 pub mod text;
 
 use schemars::JsonSchema;

@@ -90,8 +90,8 @@ pub use observe::logs::{LogLine, LogOptions, Logs};
 pub use observe::observation::{Backups, Certificate, Disk};
 pub use observe::owner::Owner;
 #[doc(hidden)] // for the CLI
-pub use observe::revision::versions::VersionRecord;
-pub use observe::revision::{Revision, RevisionStatus};
+pub use observe::revision::versions::{Readiness, VersionRecord};
+pub use observe::revision::{Presets, Revision, RevisionStatus};
 pub use observe::rows::TableDifference;
 pub use observe::scheduled::ScheduledCopy;
 pub use options::{Login, Options, Progress};

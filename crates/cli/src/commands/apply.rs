@@ -7,7 +7,7 @@ use rqchart::Chart;
 use rqchart::internal::SecretSearch;
 use rqchart_core::internal::remove_chart_key;
 use rqchart_core::plan::Source;
-use rqchart_live::{Cluster, Desired, Revision, RevisionStatus};
+use rqchart_live::{Cluster, Desired, Presets, Revision, RevisionStatus};
 
 use crate::failure::Failure;
 use crate::flags::{ChartArgs, FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
@@ -107,14 +107,14 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
         releases.place.kube_version = target.kube_version;
         // This runs a second time if the user asks to keep the stored values.
         loop {
-            let (mut drops_values, mut presets) = (false, Some(args.values.presets.clone()));
+            let (mut drops_values, mut presets) = (false, Presets::Known(args.values.presets.clone()));
             if args.from_copy.is_none() && !args.reset_values {
                 if reuses_values {
                     releases.reuse(&Box::pin(cluster.current_values(&name)).await?)?;
                 }
                 let stored = StoredValues::read(&cluster, &name).await;
                 if reuses_values {
-                    presets = stored.and_then(|stored| stored.presets_with(&args.values.presets));
+                    presets = stored.map_or(Presets::Unknown, |stored| stored.presets_with(&args.values.presets));
                 } else if let Some(stored) = stored {
                     let values = releases.single(Some(&name))?.values().into_values();
                     drops_values = stored.warn_of_dropped(&values, releases.sources.has_file_with_content());

@@ -6,7 +6,7 @@ use clap::{Args, Subcommand, ValueEnum};
 use rqchart::Manifest;
 use rqchart::plan::state;
 use rqchart_core::plan::SetRole;
-use rqchart_live::{Cluster, Revision, RevisionStatus, Timestamp, VersionRecord};
+use rqchart_live::{Cluster, Readiness, Revision, RevisionStatus, Timestamp, VersionRecord};
 use serde::{Serialize, Serializer};
 use serde_json::json;
 
@@ -104,7 +104,8 @@ impl Row {
         let (chart, chart_source) = (revision.chart_label(), revision.chart_source().map(str::to_owned));
         let Revision { number, time, status, description, failure, .. } = revision;
         let replicas = replicas.flatten();
-        let VersionRecord { was_ready, is_given_up: given_up, .. } = version.unwrap_or_default();
+        let VersionRecord { readiness, is_given_up: given_up } = version.unwrap_or_default();
+        let was_ready = (readiness != Readiness::Unknown).then_some(readiness == Readiness::WasReady);
         Self {
             revision: number,
             time,

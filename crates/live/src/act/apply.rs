@@ -38,6 +38,7 @@ use crate::error::{ErrorKind, ReleaseState, Result, permitted};
 use crate::judge::change::{self, ApplyOptions, Change, Desired, Obstacle};
 use crate::observe::revision::Revision;
 use crate::observe::revision::application::ApplicationRecord;
+use crate::observe::revision::versions::Readiness;
 use run::Run;
 
 pub use backup_stores::StoreCheck;
@@ -192,7 +193,7 @@ impl Cluster {
             record.note_readiness(true);
         }
         let has_worked =
-            |record: &ApplicationRecord| record.versions.get(&record.applied.checksum).was_ready == Some(true);
+            |record: &ApplicationRecord| record.versions.get(&record.applied.checksum).readiness == Readiness::WasReady;
         if has_worked(&record) && !has_worked(&revision.application) {
             revision.application = record;
             permitted(self.save_revision(&desired.release, &revision).await)?;

@@ -96,7 +96,7 @@ impl Node {
     }
 
     /// Returns whether this process has loaded the backup of `restore`, and nothing has changed its database since.
-    /// Only the scripts of 1810a04 and before let it do that.
+    /// It loads that backup itself only if its start script passes `-auto-restore` to it.
     pub(crate) async fn has_only_restored_rows(&self) -> Result<bool> {
         let store = self.counters("store").await?;
         if store["num_auto_restores"] != 1 || ["num_loads", "num_boots", "num_restores"].iter().any(|it| store[it] != 0)

@@ -3,9 +3,11 @@
 pub(crate) mod application;
 pub(crate) mod chart;
 mod copied;
-mod format;
+mod journal;
 mod kind;
-mod released;
+mod migration;
+mod secret;
+mod stored;
 pub(crate) mod versions;
 pub(crate) mod way_back;
 
@@ -13,10 +15,10 @@ use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
-use rqchart::internal::parts::{Hook, take_hooks};
+use rqchart::internal::parts::Hook;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::settings::DnsLabel;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use serde_json::Value;
 
 use crate::connect::cluster::Cluster;
@@ -26,11 +28,11 @@ use crate::connect::release::Release;
 use crate::error::{Error, Result};
 
 use application::{ApplicationRecord, applied_application};
-pub(crate) use chart::StoredChart;
-pub(crate) use copied::original;
-pub(crate) use format::{DeletionProgress, FirstBackup, Journal, LeftOut, Task, secret_name};
+pub(crate) use chart::{OwnChart, RevisionChart};
+pub(crate) use journal::{DeletionProgress, FirstBackup, Journal, LeftOut, Task};
 pub(crate) use kind::{Repair, Revert, RunKind, RunPhase};
 pub(crate) use rqchart::internal::ownership::REVISION_OF as LABEL;
+pub(crate) use secret::secret_name;
 use way_back::WayBack;
 
 pub(crate) const PRE_DELETE: &str = "pre-delete";
@@ -38,8 +40,7 @@ pub(crate) const PRE_DELETE: &str = "pre-delete";
 const KEPT: usize = 10;
 
 /// One run of `apply` or `rollback` that has changed a release. `Debug` doesn't show its values.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[derive(Clone, PartialEq)]
 #[non_exhaustive]
 pub struct Revision {
     /// It counts from 1.
@@ -51,43 +52,46 @@ pub struct Revision {
     /// What it does: `install`, `change` or `rollback to 3`.
     pub description: String,
     /// Whether the release had no database before it.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_install: bool,
     /// Why it has failed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
     /// A sentence for each problem of the database at its end: see [`accept_stranded_pods`](crate::ApplyOptions::accept_stranded_pods).
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stranded_pods: Vec<String>,
     /// The values that the user has given, with any passwords among them.
     pub values: Value,
-    /// The examples that `--preset` has put into the values. `None` if the program hasn't said.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) presets: Option<Vec<String>>,
-    /// Commits up to dab6869 have no `hooks`, and have applied hooks with these.
+    pub(crate) presets: Presets,
+    /// Its manifests, without hooks.
     pub(crate) objects: Vec<Value>,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    /// The hooks that run at their events.
     pub(crate) hooks: Vec<Value>,
-    /// Only a whole history has it for the revisions of commits up to e726374.
-    #[serde(default, skip_serializing_if = "ApplicationRecord::is_missing")]
+    /// The hooks that it has applied as ordinary objects. No event runs them.
+    pub(crate) inert_hooks: Vec<Value>,
     pub(crate) application: ApplicationRecord,
-    #[serde(rename = "pendingHooks", default, skip_serializing_if = "Option::is_none")]
-    pub(crate) released_pending_hooks: Option<released::PendingHooks>,
     /// It is set while the release is being deleted.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) deletion: Option<DeletionProgress>,
-    /// `None` for the built-in chart, and in the revisions of commits up to f7bfeea.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) chart: Option<StoredChart>,
+    pub(crate) chart: RevisionChart,
     /// The work that is left, unless it has succeeded.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) journal: Option<Journal>,
     /// The namespace that it was made in, if its Secret was copied from there: see [`copied`].
-    #[serde(skip)]
     pub(crate) copied_from: Option<String>,
     /// See [`Journal::reminders`]. Only the revision that a run returns has them.
-    #[serde(skip)]
     pub(crate) reminders: Vec<String>,
+}
+
+/// The examples that `--preset` has put into some values.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Presets {
+    /// Their names.
+    Known(Vec<String>),
+    /// The program hasn't recorded them, so the values may contain any.
+    Unknown,
+}
+
+impl Presets {
+    /// Whether both are known, and differ.
+    pub(crate) fn contradicts(&self, other: &Self) -> bool {
+        matches!((self, other), (Self::Known(one), Self::Known(other)) if one != other)
+    }
 }
 
 /// A Job or a pod of a run or of a deletion that has no result yet.
@@ -98,7 +102,7 @@ pub(crate) struct OpenHook {
 }
 
 /// How a [`Revision`] has ended.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum RevisionStatus {
@@ -121,7 +125,12 @@ impl std::fmt::Debug for Revision {
 impl Revision {
     /// Returns the manifests that it has applied.
     pub fn objects(&self) -> Vec<Manifest> {
-        self.objects.iter().cloned().map(manifest).collect()
+        self.applied().cloned().map(manifest).collect()
+    }
+
+    /// Returns the same as JSON.
+    pub(crate) fn applied(&self) -> impl Iterator<Item = &Value> {
+        self.objects.iter().chain(&self.inert_hooks)
     }
 
     /// Returns the manifests of its Helm hooks.
@@ -129,11 +138,10 @@ impl Revision {
         self.hooks.iter().cloned().map(manifest).collect()
     }
 
-    /// Returns its ordinary objects and its hooks, also if an older rqchart has applied both alike.
+    /// Returns its ordinary objects and all its hooks, also the inert ones.
     pub(crate) fn objects_and_hooks(&self) -> (Vec<Manifest>, Vec<Manifest>) {
-        let mut objects = self.objects();
-        let hooks = [take_hooks(&mut objects), self.hooks()].concat();
-        (objects, hooks)
+        let hooks = self.inert_hooks.iter().chain(&self.hooks);
+        (self.objects.iter().cloned().map(manifest).collect(), hooks.cloned().map(manifest).collect())
     }
 
     /// Returns the objects and hooks that it has got as manifests.
@@ -144,28 +152,28 @@ impl Revision {
     /// Returns the name and the version of its chart, as Helm writes them: `shop-1.2.0`.
     pub fn chart_label(&self) -> Option<String> {
         let built_in = || self.objects().iter().find(|it| runs_rqlite(it))?.label("helm.sh/chart").map(str::to_owned);
-        self.chart.as_ref().map(|chart| format!("{}-{}", chart.name, chart.version)).or_else(built_in)
+        self.chart.own().map(|chart| format!("{}-{}", chart.name, chart.version)).or_else(built_in)
     }
 
     /// Returns where its own chart came from, if that was recorded: a path, or an address in a registry with its digest.
     pub fn chart_source(&self) -> Option<&str> {
-        self.chart.as_ref()?.source.as_deref()
+        self.chart.own()?.source.as_deref()
     }
 
     /// Returns whether it has a chart other than the built-in one.
     pub fn has_own_chart(&self) -> bool {
-        self.chart.is_some()
+        self.chart.own().is_some()
     }
 
     /// Returns its [`values`](Self::values) without those that only the `values.yaml` of its chart has set.
     pub fn given_values(&self) -> Value {
-        self.chart.as_ref().map_or_else(|| self.values.clone(), |chart| chart.without_defaults(&self.values, |_| true))
+        self.chart.own().map_or_else(|| self.values.clone(), |chart| chart.without_defaults(&self.values, |_| true))
     }
 
-    /// Returns the names of the presets among its values, if it has recorded them.
+    /// Returns the names of the presets among its values.
     #[doc(hidden)] // for the CLI
-    pub fn presets(&self) -> Option<&[String]> {
-        self.presets.as_deref()
+    pub fn presets(&self) -> &Presets {
+        &self.presets
     }
 
     /// Returns why the application may not serve after a rollback, each with a command.
@@ -257,33 +265,69 @@ pub(crate) fn applied_revisions(history: &[Revision]) -> impl DoubleEndedIterato
     history.iter().filter(move |revision| revision.number >= first && revision.status != RevisionStatus::Reverted)
 }
 
+/// The migrated revisions of one release.
+struct History {
+    /// The oldest comes first.
+    revisions: Vec<Revision>,
+    /// For each Secret that can't be read, the number in its name and the reason.
+    unreadable: Vec<(Option<u32>, Error)>,
+}
+
+impl History {
+    /// Reads the Secrets of one release. All revisions are read here, because the migration of one can need those before it.
+    fn read<'a>(secrets: impl IntoIterator<Item = &'a Manifest>, adapt: fn(Revision, &Manifest) -> Revision) -> Self {
+        let mut history = Self { revisions: Vec::new(), unreadable: Vec::new() };
+        let mut unpacked = Vec::new();
+        for secret in secrets {
+            match secret::read(secret) {
+                Ok(stored) => unpacked.push((stored, secret)),
+                Err(error) => history.unreadable.push((secret::number(secret), error)),
+            }
+        }
+        unpacked.sort_by_key(|(stored, _)| stored.number);
+        for (stored, secret) in unpacked {
+            let revision = migration::migrate(stored, &history.revisions);
+            history.revisions.push(adapt(revision, secret));
+        }
+        history
+    }
+
+    /// Returns the revisions that are newer than each unreadable one, the newest first.
+    fn newest_first(self) -> impl Iterator<Item = Revision> {
+        let unreadable = self.unreadable.iter().filter_map(|(number, _)| *number).max();
+        self.revisions.into_iter().rev().take_while(move |revision| Some(revision.number) > unreadable)
+    }
+
+    /// Returns the revisions, unless one is unreadable.
+    fn complete(self) -> Result<Vec<Revision>> {
+        self.unreadable.into_iter().next().map_or(Ok(self.revisions), |(_, error)| Err(error))
+    }
+}
+
 /// Returns the newest revision among the Secrets of one release, unless it is damaged.
 pub(crate) fn newest<'a>(secrets: impl IntoIterator<Item = &'a Manifest>) -> Option<Revision> {
-    copied::read(secrets.into_iter().max_by_key(|secret| number_of(secret))?).ok()
+    History::read(secrets, copied::relocate).newest_first().next()
 }
 
 /// Returns the revision that a release should be like, among its Secrets. `None` while it is half changed.
 pub(crate) fn settled(secrets: &[Manifest]) -> Option<Revision> {
-    let mut secrets = Vec::from_iter(secrets);
-    secrets.sort_by_key(|secret| number_of(secret));
-    let mut revisions = secrets.into_iter().rev().map_while(|secret| copied::read(secret).ok());
+    let mut revisions = History::read(secrets, copied::relocate).newest_first();
     revisions.find(|it| it.status != RevisionStatus::Reverted).filter(|it| it.status == RevisionStatus::Succeeded)
 }
 
 /// Returns the revisions among the Secrets of one release, the oldest first, without damaged ones.
 pub(crate) fn readable(secrets: &[&Manifest]) -> Vec<Revision> {
-    let mut history: Vec<_> = secrets.iter().filter_map(|secret| copied::read(secret).ok()).collect();
-    history.sort_by_key(|revision| revision.number);
-    released::add_records(&mut history);
-    history
+    History::read(secrets.iter().copied(), copied::relocate).revisions
 }
 
-fn number_of(secret: &Manifest) -> Option<u32> {
-    secret.name.rsplit_once(".v")?.1.parse().ok()
+/// Returns the namespace that a revision's Secret was copied from, and the objects that it names.
+pub(crate) fn original(secret: &Manifest) -> Option<(String, Vec<Manifest>)> {
+    let revision = History::read([secret], |revision, _| revision).revisions.pop()?;
+    Some((copied::origin(&revision, secret)?, revision.objects()))
 }
 
 pub(crate) async fn save(api: &Api, release: &str, revision: &Revision) -> Result<()> {
-    let secret = format::write(release, revision)?;
+    let secret = secret::write(release, revision)?;
     let saved = Guard::without_sets(api, release, &[]).apply(&api.all::<Secret>(), MANAGER, &secret).await?;
     api.remember(&saved.object);
     Ok(())
@@ -305,19 +349,12 @@ impl Cluster {
     /// # Errors
     /// If Secrets can't be listed, or a revision is damaged or comes from a newer rqchart.
     pub async fn history(&self, release: &str) -> Result<Vec<Revision>> {
-        self.read_history(release, format::read).await
+        History::read(&self.revision_secrets(release).await?, |revision, _| revision).complete()
     }
 
     /// Returns the revisions to act on. Those that were copied from another namespace name only objects of this one.
     pub(crate) async fn own_history(&self, release: &str) -> Result<Vec<Revision>> {
-        self.read_history(release, copied::read).await
-    }
-
-    async fn read_history(&self, release: &str, read: fn(&Manifest) -> Result<Revision>) -> Result<Vec<Revision>> {
-        let mut history = self.revision_secrets(release).await?.iter().map(read).collect::<Result<Vec<_>>>()?;
-        history.sort_by_key(|revision| revision.number);
-        released::add_records(&mut history);
-        Ok(history)
+        History::read(&self.revision_secrets(release).await?, copied::relocate).complete()
     }
 
     pub(crate) async fn revision_secrets(&self, release: &str) -> Result<Vec<Manifest>> {
@@ -340,7 +377,7 @@ impl Cluster {
 
     /// Fails if a revision couldn't be stored, with the room that its journal needs later.
     pub(crate) async fn try_revision(&self, release: &str, revision: &Revision, has_namespace: bool) -> Result<()> {
-        let secret = format::write_within(release, revision, format::MAX_AT_START)?;
+        let secret = secret::write_within(release, revision, secret::MAX_AT_START)?;
         if has_namespace {
             self.api.all::<Secret>().dry_run().apply(MANAGER, &secret_name(release, revision.number), &secret).await?;
         }
@@ -392,13 +429,13 @@ pub(crate) fn examples(statuses: &[RevisionStatus]) -> Vec<Revision> {
         failure: None,
         stranded_pods: Vec::new(),
         values: Value::Null,
-        presets: None,
+        presets: Presets::Unknown,
         objects: Vec::new(),
         hooks: Vec::new(),
         application: ApplicationRecord::default(),
-        released_pending_hooks: None,
+        inert_hooks: Vec::new(),
         deletion: None,
-        chart: None,
+        chart: RevisionChart::BuiltInOrUnknown,
         journal: None,
         copied_from: None,
     };

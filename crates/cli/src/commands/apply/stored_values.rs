@@ -2,7 +2,7 @@
 
 use rqchart::chart::examples;
 use rqchart::values;
-use rqchart_live::{Cluster, RevisionStatus};
+use rqchart_live::{Cluster, Presets, RevisionStatus};
 use serde_json::Value;
 
 use crate::input::sources::example;
@@ -12,23 +12,26 @@ use crate::report;
 pub(super) struct StoredValues {
     number: u32,
     values: Value,
-    /// `None` if the revision doesn't say.
-    presets: Option<Vec<String>>,
+    presets: Presets,
 }
 
 impl StoredValues {
     pub(super) async fn read(cluster: &Cluster, name: &str) -> Option<Self> {
         let history = cluster.history(name).await.ok()?; // the plan reports this error
         let last = history.into_iter().rfind(|revision| revision.status != RevisionStatus::Reverted)?;
-        Some(Self { number: last.number, presets: last.presets().map(<[_]>::to_vec), values: last.values })
+        Some(Self { number: last.number, presets: last.presets().clone(), values: last.values })
     }
 
     /// Returns the presets of a run that reuses these values, and adds some.
-    pub(super) fn presets_with(self, added: &[String]) -> Option<Vec<String>> {
-        let mut presets = self.presets.or_else(|| added.first().map(|_| Vec::new()))?;
+    pub(super) fn presets_with(self, added: &[String]) -> Presets {
+        let mut presets = match self.presets {
+            Presets::Known(names) => names,
+            Presets::Unknown if added.is_empty() => return Presets::Unknown,
+            Presets::Unknown => Vec::new(),
+        };
         let new: Vec<_> = added.iter().filter(|name| !presets.contains(name)).cloned().collect();
         presets.extend(new);
-        Some(presets)
+        Presets::Known(presets)
     }
 
     /// Warns of the values that the new ones leave out. Returns whether there are any.
@@ -65,15 +68,15 @@ impl StoredValues {
     /// Returns each preset of the revision that has some of these keys, with all of its keys.
     fn dropped_presets(&self, dropped: &[String]) -> Vec<(&str, Vec<String>)> {
         let names: Vec<_> = match &self.presets {
-            Some(names) => names.iter().map(String::as_str).collect(),
-            None => examples().map(|(name, _)| name).collect(),
+            Presets::Known(names) => names.iter().map(String::as_str).collect(),
+            Presets::Unknown => examples().map(|(name, _)| name).collect(),
         };
         let preset = |name| {
             let values = values::file("", example(name).ok()?.as_bytes()).into_values();
             let keys = dropped_keys(&values, &Value::Null, "");
             let count = keys.iter().filter(|key| dropped.contains(key)).count();
             // Without a record, it may be a file with the same values, of which somebody has deleted a line.
-            let is_likely = self.presets.is_some() || count > 1 && is_within(&values, &self.values);
+            let is_likely = self.presets != Presets::Unknown || count > 1 && is_within(&values, &self.values);
             (count > 0 && is_likely).then_some((name, keys))
         };
         names.into_iter().filter_map(preset).collect()
@@ -117,11 +120,11 @@ mod tests {
         stored["revision"] = "a".into();
         let all = "formation, antiAffinity.host, nodeSelector.kubernetes.io/os. They come from --preset production.";
         for (presets, new, expected) in [
-            (Some(vec!["production".to_owned()]), &json!({ "replicas": 5 }), Some(all)),
-            (Some(vec!["production".to_owned()]), &without_line, Some(": formation. They come from")),
-            (Some(Vec::new()), &json!({ "replicas": 5 }), None),
-            (None, &json!({ "replicas": 5 }), Some(all)),
-            (None, &without_line, None),
+            (Presets::Known(vec!["production".to_owned()]), &json!({ "replicas": 5 }), Some(all)),
+            (Presets::Known(vec!["production".to_owned()]), &without_line, Some(": formation. They come from")),
+            (Presets::Known(Vec::new()), &json!({ "replicas": 5 }), None),
+            (Presets::Unknown, &json!({ "replicas": 5 }), Some(all)),
+            (Presets::Unknown, &without_line, None),
         ] {
             let warning = StoredValues { number: 1, values: stored.clone(), presets }.warning(new, true);
             assert_eq!(warning.is_some(), expected.is_some(), "{new}: {warning:?}");

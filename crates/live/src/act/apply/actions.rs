@@ -25,7 +25,7 @@ use crate::connect::guard::Owned;
 use crate::connect::kubernetes::{Objects, is_readers, ordinal};
 use crate::error::{Error, Result};
 use crate::judge::quorum::check_pods;
-use crate::observe::revision::LeftOut;
+use crate::observe::revision::{LeftOut, Revision};
 
 pub(super) use manifests::{defines, missing_kind, preparing_patch};
 
@@ -77,15 +77,12 @@ impl Run<'_> {
 
     /// Returns the objects of a reference's kind. The manifests know the API of a custom resource.
     pub(super) async fn kind_of(&self, object: &ObjectRef) -> Result<Objects> {
-        let earlier = self.earlier.iter().rev().flat_map(|revision| &revision.objects);
+        let earlier = self.earlier.iter().rev().flat_map(Revision::applied);
         let has_kind = |it: &&Value| {
             let group = it["apiVersion"].as_str().and_then(|version| version.split_once('/')).unwrap_or_default().0;
             GroupKind::new(group, it["kind"].as_str().unwrap_or_default()).is(object.group_kind())
         };
-        // A journal without groups deletes objects of the earlier state, so that state comes first for them.
-        let (new, old) = (&self.revision.objects, &self.journal.previous);
-        let [first, second] = if object.group.is_some() { [new, old] } else { [old, new] };
-        let known = first.iter().chain(second).chain(earlier).find(has_kind);
+        let known = self.revision.applied().chain(&self.journal.previous).chain(earlier).find(has_kind);
         let version = known.and_then(|it| it["apiVersion"].as_str().map(str::to_owned));
         let version = version.or_else(|| kinds::find(object.known_kind()).map(api_version)).unwrap_or_default();
         let api = self.cluster.api.in_namespace(object.namespace.as_deref().or(Some(self.cluster.namespace())));

@@ -22,7 +22,7 @@ use crate::observe::observation::replicas_before_restore;
 use crate::observe::release_objects::was_applied_as;
 use crate::observe::revision::application::applied_application;
 use crate::observe::revision::{
-    Revision, RevisionStatus, StoredChart, applied_by, applied_revisions, last_success, last_working_database,
+    OwnChart, Revision, RevisionStatus, applied_by, applied_revisions, last_success, last_working_database,
 };
 
 /// The values that a release has now. `Debug` doesn't show them.
@@ -33,7 +33,7 @@ pub struct CurrentValues {
     pub values: Value,
     /// Where they come from, in words: `revision 3`.
     pub origin: String,
-    stored_chart: Option<StoredChart>,
+    stored_chart: Option<OwnChart>,
     prerendered: Vec<Manifest>,
 }
 
@@ -49,7 +49,7 @@ impl CurrentValues {
     /// # Errors
     /// If the stored files aren't a chart for this version of rqchart.
     pub fn chart(&self) -> Result<Option<Chart>> {
-        self.stored_chart.as_ref().map(StoredChart::load).transpose()
+        self.stored_chart.as_ref().map(OwnChart::load).transpose()
     }
 
     /// Returns where that chart came from: see [`Revision::chart_source`].
@@ -184,9 +184,9 @@ fn without_new_alert(mut objects: Vec<Manifest>, live: &[Manifest]) -> Vec<Manif
 }
 
 /// Returns the newest revision that was applied, if it has a chart of its own.
-fn last_chart(history: &[Revision]) -> Option<(&Revision, &StoredChart)> {
+fn last_chart(history: &[Revision]) -> Option<(&Revision, &OwnChart)> {
     let revision = applied_revisions(history).next_back()?;
-    Some((revision, revision.chart.as_ref()?))
+    Some((revision, revision.chart.own()?))
 }
 
 /// Returns the values of a revision, if the cluster differs from it only by `kubectl scale` and by missing or broken objects.
@@ -221,7 +221,8 @@ fn with_changes(revision: &Revision, changes: &[ObjectChange], live: &[Manifest]
         settings.as_object_mut()?.insert("replicas".to_owned(), replicas.into());
         origin = format!("{origin}, with the {replicas} replicas that {} has now", set.name);
     }
-    let stored_chart = revision.chart.clone().map(|chart| chart.with_unchanged_defaults(&values, &revision.values));
+    let stored_chart =
+        revision.chart.own().cloned().map(|chart| chart.with_unchanged_defaults(&values, &revision.values));
     Some(CurrentValues { values, origin, stored_chart, prerendered: reusable_manifests(revision) })
 }
 
@@ -290,7 +291,8 @@ mod tests {
     fn a_newer_chart_changes_only_the_values_that_nobody_has_given() {
         let values = json!({ "replicas": 3, "storage": { "size": "2Gi" }, "custom": { "image": "a", "theme": "dark", "gone": 1 } });
         let mut history = examples(&[Succeeded]);
-        history[0].chart = StoredChart::new(&example("shop", ""), &values, &json!({ "custom": { "theme": "dark" } }));
+        let chart = OwnChart::new(&example("shop", ""), &values, &json!({ "custom": { "theme": "dark" } }));
+        history[0].chart = crate::observe::revision::RevisionChart::new(chart);
         let mut live = objects(&json!({}));
         (history[0].values, history[0].objects) = (values, live.iter().map(|it| it.object.clone()).collect());
         let newer = example("shop", "{replicas: 1, custom: {image: b, theme: light}}");

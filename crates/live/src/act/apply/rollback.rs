@@ -83,7 +83,7 @@ impl Cluster {
                 commands.rqchart("get values", &format!("--revision {number}")),
                 commands.rqchart(
                     "apply",
-                    if revision.chart.is_some() { "-f old.yaml --chart CHART" } else { "-f old.yaml" },
+                    if revision.has_own_chart() { "-f old.yaml --chart CHART" } else { "-f old.yaml" },
                 ),
             );
             return Err(Error::refused(format!(

@@ -213,9 +213,8 @@ impl<'a> Run<'a> {
 
     /// Returns the manifests that the steps lead to.
     pub(super) fn objects(&self) -> Vec<Manifest> {
-        let objects = if self.journal.kind.is_revert() { &self.journal.previous } else { &self.revision.objects };
-        let mut objects = objects.iter().cloned().map(manifest).collect();
-        // The run of an older rqchart has its hooks among the objects.
+        let mut objects = if self.journal.kind.is_revert() { self.journal.previous() } else { self.revision.objects() };
+        // Applying the Job or the pod of a hook would run it outside of its event.
         let hooks = take_hooks(&mut objects);
         objects.extend(hooks.into_iter().filter(|hook| !Hook(hook).runs()));
         objects
@@ -236,7 +235,7 @@ impl<'a> Run<'a> {
     /// Returns the manifests from before and after the change.
     pub(super) fn all_manifests(&self) -> Vec<Manifest> {
         let Journal { previous, temporary, .. } = &self.journal;
-        previous.iter().chain(&self.revision.objects).chain(temporary).cloned().map(manifest).collect()
+        previous.iter().chain(self.revision.applied()).chain(temporary).cloned().map(manifest).collect()
     }
 
     /// Whether an object was there when this step began. Otherwise an earlier attempt at the step has replaced it.

@@ -8,11 +8,11 @@ use super::ids::DROPPED_CHART;
 use super::options::ApplyOptions;
 use crate::connect::kubernetes::reference;
 use crate::error::Obstacle;
-use crate::observe::revision::{Revision, StoredChart, applied_revisions};
+use crate::observe::revision::{OwnChart, Revision, RevisionChart, applied_revisions};
 
-/// Returns both charts, if they differ. A revision without a chart may be from an rqchart that stored none.
+/// Returns both charts, if they differ. The old one is `None` if the revision has stored none.
 pub(super) fn change(history: &[Revision], desired: &Desired) -> Option<ChartChange> {
-    let old = applied_revisions(history).next_back().and_then(|last| last.chart.as_ref());
+    let old = applied_revisions(history).next_back().and_then(|last| last.chart.own());
     let new = match (old, &desired.chart) {
         (None, None) => return None,
         (Some(old), Some(new)) if old.has_same_files(new) => return None,
@@ -46,8 +46,8 @@ fn warning(history: &[Revision], desired: &Desired, target: &Target) -> Option<S
     let mut deleted = last.objects_and_hooks().0;
     deleted.retain(|object| !object.is_prerendered() && is_missing(object, &desired.objects));
     let (number, is_rollback) = (last.number, desired.intent.is_rollback());
-    let Some(old) = &last.chart else {
-        // An older rqchart hasn't stored the chart. Its objects give it away.
+    let RevisionChart::Own(old) = &last.chart else {
+        // If it has an unknown chart, its objects give that away.
         if desired.chart.is_some() || is_rollback || deleted.is_empty() {
             return None;
         }
@@ -75,7 +75,7 @@ fn warning(history: &[Revision], desired: &Desired, target: &Target) -> Option<S
     Some(format!("revision {number} has the chart {old}. This change replaces it by {new}{deletion}{advice}"))
 }
 
-fn line_to_add(chart: Option<&StoredChart>) -> String {
+fn line_to_add(chart: Option<&OwnChart>) -> String {
     match chart.and_then(|chart| chart.source.as_deref()) {
         Some(source) => format!("this line to the values file:\n  chart: {}", yaml_string(source)),
         None => "this line to the values file, with the chart's path from there or its oci:// address:\n  chart: PATH"
@@ -107,7 +107,7 @@ mod tests {
             let own = json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "own" } });
             old.objects.extend(has_own_object.then(|| manifest(own)));
             history[0].objects = old.objects.into_iter().map(|it| it.object).collect();
-            (history[0].chart, history[0].values) = (old.chart, old.values);
+            (history[0].chart, history[0].values) = (RevisionChart::new(old.chart), old.values);
             warning(&history, new, &Target::default()).unwrap_or_default()
         };
         assert_eq!(warning(Some("shop"), true, &desired(Some("shop"), "")), "");

@@ -20,7 +20,8 @@ use crate::error::{Error, Obstacle, Result};
 use crate::observe::inventory::Inventory;
 use crate::observe::owner::Owner;
 use crate::observe::revision::{
-    FirstBackup, Journal, Repair, Revision, RevisionStatus, RunKind, Task, last_working_database, next_number,
+    FirstBackup, Journal, Repair, Revision, RevisionChart, RevisionStatus, RunKind, Task, last_working_database,
+    next_number,
 };
 
 /// A planned and checked change. Nothing has changed yet.
@@ -110,7 +111,7 @@ impl Change {
     /// Says where a rollback leads, and which parts change.
     pub(crate) fn describe_rollback(&self) -> Option<String> {
         let target = self.history.iter().find(|it| Some(it.number) == self.desired.intent.rollback_to())?;
-        let chart = target.chart.as_ref().map(|chart| format!(" ({}-{})", chart.name, chart.version));
+        let chart = target.chart.own().map(|chart| format!(" ({}-{})", chart.name, chart.version));
         let parts = match changed_parts(&self.plan, &self.application.record) {
             [true, true] => "the database and the application change",
             [true, false] => "only the database changes",
@@ -197,8 +198,8 @@ impl Change {
                     .is_some_and(|next| next.has_same_hooks(&last.application.applied))
                 && self.plan.steps.is_empty()
                 && self.desired.is_stored_in(last)
-                && self.desired.presets.as_ref().zip(last.presets.as_ref()).is_none_or(|(new, old)| new == old)
-                && match (&self.desired.chart, &last.chart) {
+                && !self.desired.presets.contradicts(&last.presets)
+                && match (self.desired.chart.as_ref(), last.chart.own()) {
                     (Some(new), Some(old)) => new.is_recorded_by(old),
                     (new, old) => new == old,
                 }
@@ -246,9 +247,9 @@ impl Change {
             objects: self.desired.objects.iter().map(|manifest| manifest.object.clone()).collect(),
             hooks: self.desired.hooks.iter().map(|manifest| manifest.object.clone()).collect(),
             application: self.application.record.clone(),
-            released_pending_hooks: None,
+            inert_hooks: Vec::new(),
             deletion: None,
-            chart: self.desired.chart.clone(),
+            chart: RevisionChart::new(self.desired.chart.clone()),
             journal: Some(Journal {
                 application_from: has_application.then_some(database_steps),
                 is_atomic: self.options.atomic && has_application,

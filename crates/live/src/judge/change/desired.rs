@@ -11,18 +11,18 @@ use serde_json::Value;
 use super::intent::{Intent, Part, Rollback};
 use crate::error::{Error, Result};
 use crate::observe::revision::application::{self, KeptSize};
-use crate::observe::revision::{Revision, StoredChart};
+use crate::observe::revision::{OwnChart, Presets, Revision};
 
 /// The desired state of a release. `Debug` doesn't show its values.
 #[derive(Clone)]
 pub struct Desired {
     pub(crate) release: String,
     pub(crate) values: Value,
-    pub(crate) presets: Option<Vec<String>>,
+    pub(crate) presets: Presets,
     pub(crate) objects: Vec<Manifest>,
     pub(crate) hooks: Vec<Manifest>,
     pub(crate) intent: Intent,
-    pub(crate) chart: Option<StoredChart>,
+    pub(crate) chart: Option<OwnChart>,
     pub(crate) source: Source,
     /// The volumes that are larger than its revision says.
     pub(crate) kept_sizes: Vec<KeptSize>,
@@ -115,7 +115,7 @@ impl Desired {
         // The revision has the chart itself, and must work without its source.
         remove_chart_key(&mut values);
         // A large chart may not fit into the Secret of a program that has worked without storing it.
-        let chart = manifests.own_chart().and_then(|chart| StoredChart::new(chart, &values, &values));
+        let chart = manifests.own_chart().and_then(|chart| OwnChart::new(chart, &values, &values));
         Self {
             chart: chart.filter(|chart| chart.bytes() <= 256 << 10),
             features: features::describe(&manifests.topology),
@@ -129,7 +129,7 @@ impl Desired {
         Self {
             release: release.to_owned(),
             values,
-            presets: None,
+            presets: Presets::Unknown,
             hooks: take_hooks(&mut objects),
             intent: Intent::Apply { forces_hooks: false },
             objects,
@@ -145,10 +145,10 @@ impl Desired {
     pub(crate) fn for_rollback(release: &str, revision: &Revision) -> Self {
         let desired =
             Self::from_objects(release, [revision.objects(), revision.hooks()].concat(), revision.values.clone());
-        let has_hooks = !revision.hooks.is_empty();
-        let rollback = Rollback { to: revision.number, part: Part::Release, has_hooks, keeps_sizes: false };
+        let runs_hooks = !revision.hooks.is_empty();
+        let rollback = Rollback { to: revision.number, part: Part::Release, runs_hooks, keeps_sizes: false };
         let kept_sizes = revision.application.kept_sizes.clone();
-        let (chart, presets) = (revision.chart.clone(), revision.presets.clone());
+        let (chart, presets) = (revision.chart.own().cloned(), revision.presets.clone());
         Self { intent: Intent::Rollback(rollback), chart, presets, kept_sizes, ..desired }
     }
 
@@ -169,7 +169,7 @@ impl Desired {
         application::checksum(&self.objects, &self.hooks)
     }
 
-    /// Whether a revision has left this application to a later run, as the repairs of e726374 do.
+    /// Whether a revision has left this application to a later run, as a stored repair can.
     pub(crate) fn is_missing_after(&self, revision: &Revision) -> bool {
         !self.is_paused() && revision.application.applied.checksum != self.application_checksum()
     }
@@ -193,7 +193,7 @@ impl Desired {
     /// `given` are the values without those of the chart's `values.yaml`: the result of [`rqchart::values::merge()`] for the same layers.
     #[must_use]
     pub fn with_chart(self, chart: &Chart, given: &Value) -> Self {
-        Self { chart: StoredChart::new(chart, &self.values, given), ..self }
+        Self { chart: OwnChart::new(chart, &self.values, given), ..self }
     }
 
     /// Records where its own chart came from, as the key `chart` would say it. A later warning shows that line.
@@ -206,7 +206,7 @@ impl Desired {
     /// Records which presets are among its values. A later warning names them.
     #[must_use]
     #[doc(hidden)] // for the CLI
-    pub fn with_presets(self, presets: Option<Vec<String>>) -> Self {
+    pub fn with_presets(self, presets: Presets) -> Self {
         Self { presets, ..self }
     }
 

@@ -10,7 +10,7 @@ use super::desired::Desired;
 use super::intent::Part;
 use super::kept_sizes::{keep_again, keep_sizes, note_in_values};
 use crate::observe::revision::application::{ApplicationRecord, Applied, KeptSize, applied_application};
-use crate::observe::revision::{Revision, RevisionStatus, StoredChart, last_working_database};
+use crate::observe::revision::{OwnChart, Revision, RevisionChart, RevisionStatus, last_working_database};
 
 /// The values that describe the application.
 const KEYS: [&str; 2] = ["custom", "extraObjects"];
@@ -79,8 +79,8 @@ impl Desired {
 pub(crate) fn values_with_application_of(
     mut values: Value,
     application: &Value,
-    chart: Option<StoredChart>,
-) -> (Value, Option<StoredChart>) {
+    chart: Option<OwnChart>,
+) -> (Value, Option<OwnChart>) {
     if let Some(values) = values.as_object_mut() {
         values.retain(|key, _| !KEYS.contains(&key.as_str()));
         values.extend(KEYS.into_iter().filter_map(|key| Some((key.to_owned(), application.get(key)?.clone()))));
@@ -133,8 +133,9 @@ pub(crate) fn revision_after_revert(
         presets,
         objects: stored(objects),
         hooks: stored(hooks),
+        inert_hooks: Vec::new(),
         application,
-        chart,
+        chart: RevisionChart::new(chart),
         journal: None,
         ..failed.clone()
     })

@@ -16,8 +16,8 @@ pub(crate) struct Rollback {
     /// The number of that revision.
     pub(crate) to: u32,
     pub(crate) part: Part,
-    /// Whether the revision has stored hooks. If an older rqchart has applied them as ordinary objects, none may run.
-    pub(crate) has_hooks: bool,
+    /// Whether the revision has hooks that run at their events. Inert ones don't count.
+    pub(crate) runs_hooks: bool,
     /// Whether it goes back to another application, and so shrinks no volume.
     pub(crate) keeps_sizes: bool,
 }

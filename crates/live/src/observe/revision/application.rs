@@ -13,47 +13,36 @@ use std::path::PathBuf;
 use rqchart::Manifest;
 use rqchart::internal::parts::Parts;
 use rqchart_core::plan::{Action, ObjectRef};
-use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::Revision;
 use super::versions::Versions;
 
 /// What a revision knows about the application.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct ApplicationRecord {
     pub(crate) applied: Applied,
     /// The version of this run, until it is applied.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) next: Option<Applied>,
     /// The hooks of this run, in their order.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) hooks: Vec<HookRecord>,
     /// Whether the user has asked for the hooks of an upgrade.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) forces_hooks: bool,
     /// Whether the run changes no object of the database.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) leaves_database: bool,
     /// The checksum of the version that was given up because a person has interrupted the wait for it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) interrupted: Option<String>,
     /// An interrupted revision with the same application. This run repeats none of the Jobs that succeed in it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) continues: Option<u32>,
     /// The backup from before the hooks of the first of the failed runs that precede this one.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) earlier_backup: Option<PathBuf>,
-    #[serde(skip_serializing_if = "Versions::is_empty")]
     pub(crate) versions: Versions,
     /// The volumes of the application that are larger than its templates say.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) kept_sizes: Vec<KeptSize>,
 }
 
 /// A volume that stays larger than an earlier manifest says.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq)]
 pub(crate) struct KeptSize {
     /// A PVC, a PersistentVolume or a StatefulSet.
     pub(crate) object: ObjectRef,
@@ -62,8 +51,7 @@ pub(crate) struct KeptSize {
 }
 
 /// A version of the application.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Applied {
     /// The revision with its manifests. `None` before the install, and if another tool has applied it.
     pub(crate) revision: Option<u32>,
@@ -74,8 +62,7 @@ pub(crate) struct Applied {
 }
 
 /// An event of Helm's hooks in `apply` or `rollback`. They are in the order in which a run can have them.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Event {
     PreInstall,
     PreUpgrade,
@@ -85,15 +72,14 @@ pub(crate) enum Event {
     PostRollback,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq)]
 pub(crate) struct HookRecord {
     pub(crate) event: Event,
     pub(crate) hook: ObjectRef,
     pub(crate) state: HookState,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum HookState {
     /// The run hasn't reached it.
     Due,
@@ -150,6 +136,11 @@ impl Event {
 }
 
 impl Applied {
+    /// Returns a version that no revision describes. It differs from each rendered one, and no hook is due for it.
+    pub(crate) fn unknown() -> Self {
+        Self::default()
+    }
+
     pub(crate) fn before_install() -> Self {
         Self { due: Event::INSTALL.into(), ..Self::default() }
     }
@@ -258,11 +249,6 @@ impl ApplicationRecord {
     pub(crate) fn has_run_hooks(&self) -> bool {
         let mut reached = self.hooks.iter().filter(|it| !matches!(it.state, HookState::Due | HookState::Skipped));
         reached.any(HookRecord::runs)
-    }
-
-    /// Whether it is the record of a revision that has stored none.
-    pub(crate) fn is_missing(&self) -> bool {
-        *self == Self::default()
     }
 }
 

@@ -5,28 +5,46 @@ use std::collections::BTreeMap;
 use rqchart::Chart;
 use rqchart::chart::embedded_files;
 use rqchart_core::diagnostic::{pointer, pointer_keys};
-use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::error::{Error, Result};
 
-/// A chart in a revision.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct StoredChart {
+/// What a revision says about its chart.
+#[derive(Clone, PartialEq)]
+pub(crate) enum RevisionChart {
+    Own(OwnChart),
+    /// It has stored no chart. So it has the built-in one, or a chart of its own that only its objects give away.
+    BuiltInOrUnknown,
+}
+
+impl RevisionChart {
+    pub(crate) fn new(own: Option<OwnChart>) -> Self {
+        own.map_or(Self::BuiltInOrUnknown, Self::Own)
+    }
+
+    pub(crate) fn own(&self) -> Option<&OwnChart> {
+        match self {
+            Self::Own(chart) => Some(chart),
+            Self::BuiltInOrUnknown => None,
+        }
+    }
+}
+
+/// A chart other than the built-in one.
+#[derive(Clone, PartialEq)]
+pub(crate) struct OwnChart {
     pub(crate) name: String,
     pub(crate) version: String,
     /// The files that rendering reads, by their path. An extending chart has only those that differ from the built-in chart. A copy
     /// has all, because its scripts only work with each other, and the next rqchart may have other ones.
-    files: BTreeMap<String, String>,
+    pub(super) files: BTreeMap<String, String>,
     /// The JSON pointers of the revision's values that come from the chart's `values.yaml`, and not from the user.
     pub(crate) defaults: Vec<String>,
     /// The value of the key `chart` that names it. An address in a registry has the digest.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) source: Option<String>,
 }
 
-impl StoredChart {
+impl OwnChart {
     /// Returns `None` if the built-in chart renders the same. `given` are the values without those of the chart.
     pub(crate) fn new(chart: &Chart, values: &Value, given: &Value) -> Option<Self> {
         let is_needed = |(path, _): &(&str, &str)| !Chart::is_documentation(path);
@@ -85,7 +103,7 @@ impl StoredChart {
 }
 
 /// Writes `shop 1.0.0`.
-impl std::fmt::Display for StoredChart {
+impl std::fmt::Display for OwnChart {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{} {}", self.name, self.version)
     }
@@ -122,13 +140,14 @@ pub(crate) fn example(name: &str, values: &str) -> Chart {
 
 #[cfg(test)]
 mod tests {
+    use rqchart_core::internal::Storable;
     use serde_json::json;
 
     use super::*;
 
     #[test]
     fn only_a_chart_that_renders_something_else_is_stored() {
-        let stored = |chart: &Chart| StoredChart::new(chart, &json!({}), &json!({}));
+        let stored = |chart: &Chart| OwnChart::new(chart, &json!({}), &json!({}));
         let copy = Chart::from_files(embedded_files().map(|(path, text)| (path.to_owned(), text.to_owned()))).unwrap();
         assert!(stored(&Chart::embedded()).is_none() && stored(&copy.clone().with_values("replicas: 5")).is_none());
         let newer = copy.with_versions(None, Some("10.3.0")).unwrap();
@@ -144,9 +163,11 @@ mod tests {
     #[test]
     fn an_extending_chart_is_stored_with_its_own_files() {
         let values = json!({ "replicas": 5, "custom": { "a": [1], "b": 2 } });
-        let stored = StoredChart::new(&example("shop", "a: b"), &values, &json!({ "custom": { "b": 2 } })).unwrap();
+        let stored = OwnChart::new(&example("shop", "a: b"), &values, &json!({ "custom": { "b": 2 } })).unwrap();
         let expected = r#"{"name":"shop","version":"1.0.0","files":{"Chart.yaml":"{name: shop, version: 1.0.0, extends: rqlite}","values.yaml":"a: b"},"defaults":["/replicas","/custom/a"]}"#;
-        assert_eq!(serde_json::to_string(&stored).unwrap(), expected);
-        assert!(serde_json::from_str::<StoredChart>(expected).unwrap().load().unwrap().extends_built_in());
+        assert_eq!(serde_json::to_string(&stored.store()).unwrap(), expected);
+        assert!(
+            <OwnChart as Storable>::load(serde_json::from_str(expected).unwrap()).load().unwrap().extends_built_in()
+        );
     }
 }

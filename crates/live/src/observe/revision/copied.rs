@@ -3,35 +3,30 @@
 use rqchart::Manifest;
 use serde_json::Value;
 
-use super::{Revision, RevisionStatus, format};
-use crate::error::Result;
+use super::{Revision, RevisionStatus};
 
-/// Reads a revision. A copied one keeps its values, names the copies of its objects instead, and has no steps left to run.
+/// Adapts a revision to the namespace of its Secret. A copied one keeps its values, names the copies of its objects instead, and has
+/// no steps left to run.
 ///
 /// Its manifests still have the original's names inside, such as in certificates. So they may be compared, but not applied.
-pub(super) fn read(secret: &Manifest) -> Result<Revision> {
-    let mut revision = format::read(secret)?;
-    let Some(origin) = origin(&revision, secret) else { return Ok(revision) };
-    revision.objects.retain(|object| namespace(object) == Some(&origin));
-    for object in &mut revision.objects {
-        object["metadata"]["namespace"] = secret.namespace.clone().into();
+pub(super) fn relocate(mut revision: Revision, secret: &Manifest) -> Revision {
+    let Some(origin) = origin(&revision, secret) else { return revision };
+    for objects in [&mut revision.objects, &mut revision.inert_hooks] {
+        objects.retain(|object| namespace(object) == Some(&origin));
+        for object in objects {
+            object["metadata"]["namespace"] = secret.namespace.clone().into();
+        }
     }
     if revision.status == RevisionStatus::Unfinished {
         revision.status = RevisionStatus::Failed;
     }
     // Its hooks have the address of the original's database.
     revision.application.hooks.clear();
-    Ok(Revision { journal: None, hooks: Vec::new(), deletion: None, copied_from: Some(origin), ..revision })
+    Revision { journal: None, hooks: Vec::new(), deletion: None, copied_from: Some(origin), ..revision }
 }
 
-/// Returns the namespace that a revision's Secret was copied from, and the objects that it names.
-pub(crate) fn original(secret: &Manifest) -> Option<(String, Vec<Manifest>)> {
-    let revision = format::read(secret).ok()?;
-    Some((origin(&revision, secret)?, revision.objects()))
-}
-
-/// `apply` stores a revision only in the namespace of its StatefulSets.
-fn origin(revision: &Revision, secret: &Manifest) -> Option<String> {
+/// Returns the namespace that a revision's Secret was copied from. `apply` stores a revision only in the namespace of its StatefulSets.
+pub(super) fn origin(revision: &Revision, secret: &Manifest) -> Option<String> {
     let origin = revision.objects.iter().filter(|object| object["kind"] == "StatefulSet").find_map(namespace)?;
     (origin != secret.namespace.as_deref()?).then(|| origin.to_owned())
 }
@@ -44,7 +39,7 @@ fn namespace(object: &Value) -> Option<&str> {
 mod tests {
     use super::*;
     use crate::connect::kubernetes::manifest;
-    use crate::observe::revision::{Journal, examples};
+    use crate::observe::revision::{Journal, examples, newest, original, secret};
 
     #[test]
     fn a_copied_revision_names_nothing_outside_of_its_namespace_and_cannot_be_resumed() {
@@ -55,14 +50,14 @@ mod tests {
         (revision.objects, revision.journal) =
             (objects.iter().map(|it| it.object.clone()).collect(), Some(Journal::default()));
         let stored_in = |namespace: &str| {
-            let mut secret = format::write("a", &revision).unwrap();
+            let mut secret = secret::write("a", &revision).unwrap();
             secret["metadata"]["namespace"] = namespace.into();
             manifest(secret)
         };
-        assert_eq!(read(&stored_in("prod")).as_ref(), Ok(&revision));
+        assert_eq!(newest([&stored_in("prod")]).as_ref(), Some(&revision));
         assert!(original(&stored_in("prod")).is_none());
 
-        let copy = read(&stored_in("staging")).unwrap();
+        let copy = newest([&stored_in("staging")]).unwrap();
         assert_eq!(
             (copy.status, &copy.journal, copy.copied_from.as_deref()),
             (RevisionStatus::Failed, &None, Some("prod"))

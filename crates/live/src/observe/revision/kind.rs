@@ -1,10 +1,7 @@
 //! The kinds of runs, and their phases.
 
-use serde::{Deserialize, Serialize};
-
 /// What a run does to the database.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "Stored", into = "Stored")]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum RunKind {
     /// It changes a healthy cluster, and keeps it healthy.
     #[default]
@@ -82,47 +79,5 @@ impl RunKind {
 
     pub(crate) fn reverts_only_application(self) -> bool {
         self == Self::Revert(Revert::Application)
-    }
-}
-
-/// The kind as journals store it.
-#[derive(Default, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-#[expect(clippy::struct_excessive_bools, reason = "it is a released format")]
-struct Stored {
-    repairs: bool,
-    goes_back: bool,
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    rescues: bool,
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    has_moved_volumes: bool,
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    keeps_database: bool,
-}
-
-impl From<Stored> for RunKind {
-    fn from(stored: Stored) -> Self {
-        match stored {
-            Stored { goes_back: true, keeps_database: true, .. } => Self::Revert(Revert::Application),
-            Stored { goes_back: true, rescues: true, .. } => Self::Revert(Revert::DuringOutage),
-            Stored { goes_back: true, .. } => Self::Revert(Revert::Release),
-            Stored { keeps_database: true, .. } => Self::Application,
-            Stored { has_moved_volumes: true, .. } => Self::Repair(Repair::MovedVolumes),
-            Stored { rescues: true, .. } => Self::Repair(Repair::DuringOutage),
-            Stored { repairs: true, .. } => Self::Repair(Repair::Pods),
-            Stored { .. } => Self::Change,
-        }
-    }
-}
-
-impl From<RunKind> for Stored {
-    fn from(kind: RunKind) -> Self {
-        Self {
-            repairs: !kind.needs_healthy_cluster(),
-            goes_back: kind.is_revert(),
-            rescues: kind.works_during_outage(),
-            has_moved_volumes: kind.has_moved_volumes(),
-            keeps_database: kind.leaves_database(),
-        }
     }
 }

@@ -4,25 +4,35 @@
 
 use std::collections::BTreeMap;
 
-use serde::{Deserialize, Serialize};
-
 /// The record of each version, by its [checksum](super::application::checksum).
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[serde(transparent)]
-pub(crate) struct Versions(BTreeMap<String, VersionRecord>);
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(crate) struct Versions(pub(super) BTreeMap<String, VersionRecord>);
 
 /// What has become of one version of an application.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-#[non_exhaustive]
-#[doc(hidden)] // for the CLI
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct VersionRecord {
-    /// Whether all its workloads have ever been seen ready. `None` if no run has looked.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub was_ready: Option<bool>,
+    /// Whether all its workloads have ever been seen ready.
+    pub readiness: Readiness,
     /// Whether a rollback or a revert has gone back from it, and no run has applied it since.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_given_up: bool,
+}
+
+/// Whether all workloads of a version have been seen ready. A later state outranks an earlier one.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Readiness {
+    /// No run has recorded the result of a wait.
+    #[default]
+    Unknown,
+    /// Each wait for them has failed.
+    NeverReady,
+    /// They have been ready at least once.
+    WasReady,
+}
+
+impl Readiness {
+    pub(super) fn observed(is_ready: bool) -> Self {
+        if is_ready { Self::WasReady } else { Self::NeverReady }
+    }
 }
 
 impl Versions {
@@ -42,7 +52,7 @@ impl Versions {
     /// A version that has been ready has worked, also if it fails later for another reason.
     pub(crate) fn note_readiness(&mut self, checksum: &str, is_ready: bool) {
         let record = self.0.entry(checksum.to_owned()).or_default();
-        record.was_ready = record.was_ready.max(Some(is_ready));
+        record.readiness = record.readiness.max(Readiness::observed(is_ready));
     }
 
     pub(crate) fn give_up(&mut self, checksum: &str) {

@@ -3,7 +3,7 @@
 use rqchart::Manifest;
 
 use super::application::checksum;
-use super::versions::{VersionRecord, Versions};
+use super::versions::{Readiness, VersionRecord, Versions};
 use super::{Revision, RevisionStatus};
 
 /// The revisions of a release, the oldest first, with the records of their versions.
@@ -41,7 +41,10 @@ impl<'a> WayBack<'a> {
 
     /// Without a record, a version has worked if its revision has succeeded.
     pub(crate) fn last_working_before(&self, number: u32) -> Option<&'a Revision> {
-        self.candidates(number).find(|it| self.record(it).was_ready.unwrap_or(it.status == RevisionStatus::Succeeded))
+        self.candidates(number).find(|it| match self.record(it).readiness {
+            Readiness::Unknown => it.status == RevisionStatus::Succeeded,
+            readiness => readiness == Readiness::WasReady,
+        })
     }
 
     pub(crate) fn record(&self, revision: &Revision) -> VersionRecord {

@@ -11,7 +11,7 @@ if [ -n "${FOLDER-}" ]; then
   if grep -qF /store.sh "${0%/*}/upload.sh"; then
     . "${0%/*}/store.sh"
   else
-    # Running releases can have the scripts of dab6869 or before, where the start of upload.sh sets up rclone.
+    # A running release can have scripts without store.sh. There, the start of upload.sh sets up rclone.
     eval "$(sed '/^fail()/,$d' "${0%/*}/upload.sh")"
   fi
   case $1:${2-} in

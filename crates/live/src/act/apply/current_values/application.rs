@@ -33,7 +33,7 @@ pub(super) fn keep_applied(
     }
     if current.values == revision.values && has_database_of(revision, &applied.objects()) {
         let origin = format!("revision {}", applied.number);
-        let (values, stored_chart) = (applied.values.clone(), applied.chart.clone());
+        let (values, stored_chart) = (applied.values.clone(), applied.chart.own().cloned());
         return Some(CurrentValues { values, origin, stored_chart, prerendered: reusable_manifests(applied) });
     }
     // A chart's templates can change the database, too.
@@ -45,7 +45,7 @@ pub(super) fn keep_applied(
 }
 
 fn combine(CurrentValues { values, origin, .. }: CurrentValues, applied: &Revision) -> CurrentValues {
-    let (values, stored_chart) = values_with_application_of(values, &applied.values, applied.chart.clone());
+    let (values, stored_chart) = values_with_application_of(values, &applied.values, applied.chart.own().cloned());
     CurrentValues {
         values,
         origin: format!("{origin}, with the application of revision {}", applied.number),

@@ -32,7 +32,7 @@ pub(super) fn applied_version(request: &Request<'_>, whole: &Plan, checksum: &st
         Some(last) => Applied { revision: last.application.applied.revision, ..Applied::before_install() },
         None if !has_database => Applied::before_install(),
         // Another tool has applied the release.
-        None if request.sides().changes_application(&whole.objects) => Applied::default(),
+        None if request.sides().changes_application(&whole.objects) => Applied::unknown(),
         None => Applied { checksum: checksum.to_owned(), ..Applied::default() },
     }
 }
@@ -40,7 +40,7 @@ pub(super) fn applied_version(request: &Request<'_>, whole: &Plan, checksum: &st
 pub(super) fn find(request: &Request<'_>, applied: &Applied, is_changed: bool) -> Events {
     let desired = request.desired;
     let mut events = match desired.intent.rollback_to() {
-        _ if desired.intent.rollback().is_some_and(|rollback| !rollback.has_hooks) => Events::default(),
+        _ if desired.intent.rollback().is_some_and(|rollback| !rollback.runs_hooks) => Events::default(),
         _ if applied.needs_install() => Events { now: Event::INSTALL.into(), ..Events::default() },
         Some(target) => for_rollback(request, applied, target, is_changed),
         None if is_changed || desired.intent.forces_hooks() || !changed_hook_objects(request).is_empty() => {
