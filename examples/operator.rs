@@ -13,7 +13,6 @@
 //! Some changes begin with a backup, which is written to the current folder. In a pod, make that a persistent volume.
 
 use std::env;
-use std::error::Error;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,9 +23,9 @@ use kube::api::{Patch, PatchParams};
 use kube::runtime::controller::Action;
 use kube::runtime::{Controller, PredicateConfig, WatchStreamExt, predicates, reflector, watcher};
 use kube::{Api, Client, CustomResource, ResourceExt};
+use rqchart::Renderer;
 use rqchart::rqchart_core::plan;
 use rqchart::values::Layer;
-use rqchart::{Findings, Renderer};
 use rqchart_live::{ApplyOptions, Change, Cluster, Desired, Options, Progress, Proposal, ReleaseState, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -103,7 +102,10 @@ async fn reconcile(resource: Arc<RqliteCluster>, client: Arc<Client>) -> kube::R
     }
     let (reason, message, can_retry) = match converge(&mut resource, &client).await {
         Ok((reason, message)) => (reason, message, true),
-        Err(error) => (Reason::of(&error), error.to_string(), error.can_retry()),
+        Err(error) => {
+            let message = error.findings().map_or_else(|| error.to_string(), ToString::to_string);
+            (Reason::of(&error), message, error.can_retry())
+        }
     };
     write_status(&mut resource, &client, reason, message).await?;
     Ok(match reason {
@@ -119,7 +121,7 @@ impl Reason {
             Self::Reverted
         } else if !error.obstacles().is_empty() {
             Self::Blocked
-        } else if error.source().is_some_and(<dyn Error>::is::<Findings>) {
+        } else if error.findings().is_some() {
             Self::InvalidValues
         } else {
             Self::Error
@@ -173,7 +175,7 @@ fn connect(resource: &RqliteCluster, client: &Client) -> Result<Cluster, rqchart
     let label = label(resource);
     let mut options = Options::default().with_progress(move |progress| {
         if let Progress::Step(text) = progress {
-            eprintln!("{} {label}: {text}", if progress.is_warning() { "WARN" } else { "INFO" });
+            eprintln!("{} {label}: {}", if progress.is_warning() { "WARN" } else { "INFO" }, text.as_str());
         }
     });
     options.namespace = resource.namespace();

@@ -122,7 +122,7 @@ fn an_error_says_what_has_become_of_the_release() {
                 (Some(state), can_retry, obstacles),
                 "{error}"
             );
-            assert!(error.without_source().source().is_none());
+            assert!(error.source().is_none());
         });
     }
 }

@@ -76,7 +76,6 @@ impl Run {
         let mut commands =
             vec![self.command, "apply", "rollback", "restore --from-copy latest", "delete --delete-volumes"];
         commands.dedup();
-        commands.truncate(if self.command.contains("--as-released") { 1 } else { 5 });
         let cases = states.iter().flat_map(|state| commands.iter().map(move |command| (state, command)));
         for ((stop, state), command) in sample(cases) {
             let fault = block_on(self.go_on(&state.fork(), &folder, command)).err();
@@ -216,11 +215,6 @@ fn an_install_from_a_backup() {
 #[test]
 fn an_install_from_a_large_backup() {
     Run::new(&[], FROM_COPY).with_large_backups().check();
-}
-
-#[test]
-fn an_install_from_a_backup_by_a_released_program() {
-    Run::new(&[], "apply --from-copy latest --as-released").with_flags("--set replicas=1").check();
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::fs;
 use std::ops::ControlFlow::Break;
 
 use rqchart::values::Layer;
-use rqchart::{Chart, Input, Operation, Renderer, Target};
+use rqchart::{Chart, Renderer, Target};
 use rqchart_live::{Desired, Proposal};
 use serde_json::json;
 
@@ -18,27 +18,15 @@ fn a_chart_from_a_folder_is_stored_with_the_given_values() {
         fs::write(folder.path().join(path), text).unwrap();
     }
     let renderer = Renderer::new(Chart::load(&folder).unwrap()).unwrap();
-    let target = &Target::new("rqdb", "default");
-    let layers = [Layer::Set("revision=a")];
+    let desired = Desired::render(&renderer, &Target::new("rqdb", "default"), &[Layer::Set("revision=a")]).unwrap();
 
-    // Released programs render by themselves, and may not call `with_chart`.
-    let values = renderer.merge(&layers);
-    let rendered = Input { renderer: &renderer, target, values: &values }.run(Operation::Render).unwrap();
-    #[expect(deprecated)]
-    let released = Desired::new("rqdb", &rendered.into_manifests().unwrap(), values.into_values());
-
-    for (desired, given) in [
-        (Desired::render(&renderer, target, &layers).unwrap(), json!({ "revision": "a" })),
-        (released, json!({ "replicas": 1, "revision": "a" })),
-    ] {
-        in_namespace(async |server, person| {
-            let revision = Box::pin(person.cluster.deploy(&desired, &person.options(""))).await.unwrap();
-            assert_eq!(revision.given_values(), given);
-            assert_eq!(server.get("configmaps", "page").unwrap()["data"]["text"], "Welcome");
-            let current = Box::pin(person.cluster.current_values("rqdb")).await.unwrap();
-            assert_eq!(current.chart().unwrap(), Some(chart()));
-        });
-    }
+    in_namespace(async |server, person| {
+        let revision = Box::pin(person.cluster.deploy(&desired, &person.options(""))).await.unwrap();
+        assert_eq!(revision.given_values(), json!({ "revision": "a" }));
+        assert_eq!(server.get("configmaps", "page").unwrap()["data"]["text"], "Welcome");
+        let current = Box::pin(person.cluster.current_values("rqdb")).await.unwrap();
+        assert_eq!(current.chart().unwrap(), Some(chart()));
+    });
 }
 
 #[test]

@@ -98,8 +98,10 @@ impl Person {
         let printed = Arc::clone(&warnings);
         let mut options = Options::default().with_progress(move |progress| {
             if let Progress::Step(text) = progress {
-                printed.lock().unwrap().extend(text.starts_with("warning: ").then(|| text.to_owned()));
-                listener(text);
+                let text = text.to_string();
+                assert_eq!(progress.is_warning(), text.trim_start().starts_with("warning: "), "{text}");
+                listener(&text);
+                printed.lock().unwrap().extend(progress.is_warning().then_some(text));
             }
         });
         options.timeout = Duration::from_secs(10);
@@ -115,7 +117,6 @@ impl Person {
         let cluster = &self.cluster;
         let copy = argument(line, "--from-copy");
         match line.split(' ').next().unwrap() {
-            "apply" if line.contains("--as-released") => Box::pin(self.install(line)).await,
             "apply" => {
                 let desired =
                     if line.contains("--run-hooks") { desired(line).with_upgrade_hooks() } else { desired(line) };
@@ -226,19 +227,6 @@ impl Person {
                 Err(Failure(format!("{error}\n{}", self.warnings.lock().unwrap().join("\n")).trim_end().to_owned()))
             }
         }
-    }
-
-    /// Installs from a backup with the calls that released programs have.
-    async fn install(&self, line: &str) -> Result<(), Failure> {
-        let (cluster, desired, mut options) = (&self.cluster, desired(line), self.options(line));
-        let copy = cluster.download_first_copy(&desired, None).await?;
-        options.keep_clients_away = true;
-        if let Some(unfinished) = cluster.unfinished(&desired).await? {
-            cluster.finish(&unfinished, &options).await?;
-        }
-        let change = cluster.prepare_apply(&desired, &options).await?;
-        check(&change)?;
-        Ok(cluster.install_from_copy(&change, copy).await.map(drop)?)
     }
 }
 

@@ -106,13 +106,12 @@ impl ConnectionArgs {
         progress: fn(Progress<'_>),
         work: impl AsyncFnOnce(Cluster) -> Result<Verdict, Failure>,
     ) -> Result<Verdict, Failure> {
-        let mut options = Options::default();
+        let mut options = Options::default().with_progress(progress);
         options.kubeconfig.clone_from(&self.cluster.kubeconfig);
         options.context.clone_from(&self.cluster.context);
         options.namespace.clone_from(&self.namespace);
         options.login = self.user.as_deref().map(login).transpose()?;
         options.timeout = Duration::from_secs(self.timeout.into());
-        options.progress = progress;
         if self.debug {
             debug::enable();
         }
@@ -209,10 +208,7 @@ static SHOWN_MEGABYTES: AtomicU64 = AtomicU64::new(0);
 
 pub(crate) fn show(progress: Progress<'_>) {
     match progress {
-        Progress::Step(text) => {
-            end_bar();
-            report::lines(text);
-        }
+        Progress::Step(text) => show_step(&text.to_string()),
         Progress::Waiting(reason) => {
             if SHOWN_MEGABYTES.load(Ordering::Relaxed) > 0 {
                 end_bar();
@@ -230,6 +226,11 @@ pub(crate) fn show(progress: Progress<'_>) {
     }
 }
 
+pub(crate) fn show_step(text: &str) {
+    end_bar();
+    report::lines(text);
+}
+
 /// Clears the progress bar and the states of the pods.
 pub(crate) fn end_bar() {
     report::clear_status();
@@ -240,7 +241,8 @@ pub(crate) fn end_bar() {
 
 impl From<rqchart_live::Error> for Failure {
     fn from(error: rqchart_live::Error) -> Self {
-        Self::list(&error.to_string().lines().map(str::to_owned).collect::<Vec<_>>())
+        let text = error.findings().map_or_else(|| error.to_string(), ToString::to_string);
+        Self::list(&text.lines().map(str::to_owned).collect::<Vec<_>>())
     }
 }
 
@@ -254,5 +256,14 @@ mod tests {
         for text in ["", "0", "0s", "m", "5ms", "1m30", "-5s", "1.5m", "9999999h"] {
             assert!(parse_seconds(text).is_err(), "{text}");
         }
+    }
+
+    #[test]
+    fn a_failure_has_each_finding_of_invalid_values() {
+        let layers = [rqchart::values::Layer::Set("replicas=no,storage.size=large")];
+        let desired =
+            rqchart_live::Desired::render(&rqchart::Renderer::built_in(), &rqchart::Target::default(), &layers);
+        let error = desired.unwrap_err();
+        assert_eq!(error.findings().unwrap().to_string(), super::Failure::from(error.clone()).to_string());
     }
 }

@@ -11,7 +11,7 @@ mod install_from_backup;
 mod recover;
 pub(crate) mod restore;
 mod room;
-pub(crate) mod shell;
+mod shell;
 pub(crate) mod sql;
 mod status;
 mod templates;

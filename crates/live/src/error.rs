@@ -2,18 +2,22 @@
 
 mod obstacle;
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::io;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::path::Path;
 use std::sync::Arc;
 
+use rqchart::Findings;
+use rqchart_core::diagnostic::{Severity, printable};
+
 pub use obstacle::Obstacle;
 
 /// Why an operation has failed. The message says what to do, and never contains a password.
 ///
-/// The message includes the causes. [`source`](std::error::Error::source) has the error of kube or of the system, for programs.
-/// If you print the chain of sources, as `anyhow` does, use [`without_source`](Self::without_source).
+/// The message includes the causes from Kubernetes and the system. Only invalid values have a [`source`](std::error::Error::source):
+/// their [`findings`](Self::findings). So a printed chain has each cause once. `Debug` writes the message and the findings.
 ///
 /// # Example
 ///
@@ -29,13 +33,14 @@ pub use obstacle::Obstacle;
 /// }
 /// # }
 /// ```
-#[derive(Debug, Clone)]
+#[derive(Clone)]
 pub struct Error {
     kind: ErrorKind,
     message: String,
     /// The sentences that follow the message, each on a line of its own.
     advice: Vec<String>,
-    source: Option<Arc<dyn std::error::Error + Send + Sync>>,
+    /// The error of a library, which the message already describes.
+    cause: Option<Arc<dyn std::error::Error + Send + Sync>>,
     is_transport: bool,
     detail: Option<Detail>,
     state: Option<ReleaseState>,
@@ -57,12 +62,13 @@ pub enum ReleaseState {
 }
 
 /// What callers need to know about an error, apart from its kind.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq)]
 enum Detail {
     Busy,
     Damaged,
     /// The message says why this pod isn't Ready.
     Unready(Box<str>),
+    InvalidValues(Box<Findings>),
 }
 
 /// The error of a library.
@@ -102,10 +108,12 @@ impl Error {
         &self.obstacles
     }
 
-    /// Returns the same error without its [`source`](std::error::Error::source), so that a printed chain has each cause once.
-    #[must_use]
-    pub fn without_source(self) -> Self {
-        Self { source: None, ..self }
+    /// Returns what is wrong with the values, if they are invalid. The message only names the settings.
+    pub fn findings(&self) -> Option<&Findings> {
+        match &self.detail {
+            Some(Detail::InvalidValues(findings)) => Some(findings),
+            _ => None,
+        }
     }
 
     /// Sets the state of the release, unless the code that knows more has done so.
@@ -122,7 +130,7 @@ impl Error {
             kind,
             message,
             advice: Vec::new(),
-            source: None,
+            cause: None,
             is_transport: false,
             detail: None,
             state: None,
@@ -144,6 +152,16 @@ impl Error {
 
     pub(crate) fn failed(message: impl Into<String>) -> Self {
         Self::new(ErrorKind::Failed, message.into())
+    }
+
+    pub(crate) fn invalid_values(findings: Findings) -> Self {
+        let errors = findings.iter().filter(|finding| finding.severity == Severity::Error && !finding.path.is_empty());
+        let settings: BTreeSet<_> = errors.map(|finding| printable(&finding.dotted_path())).collect();
+        let mut message = "the values are invalid".to_owned();
+        if !settings.is_empty() {
+            message.push_str(&format!(" at {}", Vec::from_iter(settings).join(", ")));
+        }
+        Self { detail: Some(Detail::InvalidValues(Box::new(findings))), ..Self::refused(message) }
     }
 
     pub(crate) fn no_answer(pod: &str) -> Self {
@@ -208,8 +226,19 @@ impl Error {
         (!self.advice.is_empty()).then(|| self.advice.join("\n"))
     }
 
-    pub(crate) fn with_source(self, source: impl Into<Cause>) -> Self {
-        Self { source: Some(source.into().into()), ..self }
+    /// Keeps the error of a library for [`causes`](Self::causes). The message must describe it.
+    pub(crate) fn with_source(self, cause: impl Into<Cause>) -> Self {
+        Self { cause: Some(cause.into().into()), ..self }
+    }
+
+    /// Returns the errors that have led to this one, the nearest first.
+    pub(crate) fn causes(&self) -> impl Iterator<Item = &(dyn std::error::Error + 'static)> {
+        let all =
+            std::iter::successors(Some(self as &dyn std::error::Error), |error| match error.downcast_ref::<Self>() {
+                Some(own) => Some(own.cause.as_deref()?),
+                None => error.source(),
+            });
+        all.skip(1)
     }
 
     /// Says that waiting wouldn't help, whatever has ended the last attempt.
@@ -271,20 +300,61 @@ impl fmt::Display for Error {
     }
 }
 
+impl fmt::Debug for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{self}")?;
+        self.findings().map_or(Ok(()), |findings| write!(f, "\n{findings}"))
+    }
+}
+
 impl std::error::Error for Error {
     fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
-        Some(self.source.as_deref()?)
+        Some(self.findings()?)
     }
 }
 
 impl PartialEq for Error {
     fn eq(&self, other: &Self) -> bool {
-        self.kind == other.kind && self.to_string() == other.to_string()
+        self.kind == other.kind && self.to_string() == other.to_string() && self.findings() == other.findings()
     }
 }
 
 impl Eq for Error {}
 
-// The source is only read.
+// The cause is only read.
 impl UnwindSafe for Error {}
 impl RefUnwindSafe for Error {}
+
+#[cfg(test)]
+mod tests {
+    use rqchart::values::Layer;
+    use rqchart::{Renderer, Target};
+
+    use super::*;
+    use crate::Desired;
+
+    /// Prints an error and its sources, as `anyhow` does.
+    fn chain(error: &(dyn std::error::Error + 'static)) -> String {
+        let chain = std::iter::successors(Some(error), |error| error.source());
+        chain.map(ToString::to_string).collect::<Vec<_>>().join(": ")
+    }
+
+    #[test]
+    fn a_printed_chain_has_a_cause_from_the_system_once() {
+        let error = Error::file("read", Path::new("a.sqlite"), io::Error::other("the disk is gone"));
+        assert_eq!(chain(&error), "cannot read a.sqlite: the disk is gone");
+        assert_eq!(format!("{error:?}"), chain(&error));
+        assert!(Error::no_answer("a-0").with_source(error).causes().any(<dyn std::error::Error>::is::<io::Error>));
+    }
+
+    #[test]
+    fn a_printed_chain_has_each_finding_once() {
+        let layers = [Layer::Set("replicas=no,storage.size=large")];
+        let error = Desired::render(&Renderer::built_in(), &Target::default(), &layers).unwrap_err();
+        let findings = error.findings().unwrap();
+        assert_eq!(findings.len(), 2);
+        assert_eq!(chain(&error), format!("the values are invalid at replicas, storage.size: {findings}"));
+        assert_eq!(format!("{error:?}"), format!("{error}\n{findings}"));
+        assert!(std::error::Error::source(&error).unwrap().is::<Findings>());
+    }
+}

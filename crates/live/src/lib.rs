@@ -67,7 +67,6 @@ pub use act::backup::{NewestCopy, SavedCopy};
 pub use act::delete::Deletion;
 pub use act::deploy::{Deployed, Proposal};
 pub use act::restore::Restore;
-pub use act::shell::Shell;
 pub use act::sql::{PipedInput, SqlAnswer, SqlOptions, StatementResult};
 #[doc(hidden)] // for the CLI and the tests
 pub use act::sql::{PodEndpoint, PodTask, SqlConsole, SqlEndpoint, SqlInput, SqlPlan, SqlScreen, SqlSession};
@@ -94,7 +93,7 @@ pub use observe::revision::versions::{Readiness, VersionRecord};
 pub use observe::revision::{Presets, Revision, RevisionStatus};
 pub use observe::rows::TableDifference;
 pub use observe::scheduled::ScheduledCopy;
-pub use options::{Login, Options, Progress};
+pub use options::{Login, Options, Progress, StepText};
 
 /// Fails to compile unless each operation can run in a task of its own.
 #[cfg(test)]
@@ -102,7 +101,7 @@ fn _futures_are_send(cluster: &Cluster, release: &Release, restore: &Restore, re
     fn check(_: impl Send) {}
     let file = std::path::Path::new("");
     check((Cluster::connect(Options::default()), cluster.release(None), release.status(), release.compare_rows()));
-    check((release.back_up(file), release.run_backup_job(|_| {}), release.scheduled_copies(), release.prepare_shell()));
+    check((release.back_up(file), release.run_backup_job(|_| {}), release.scheduled_copies()));
     check((release.prepare_restore(Source::File(file)), release.restore(restore, file)));
     check((release.prepare_recovery(None), release.prepare_rebuild(""), release.recover(recovery, file)));
     check((release.save_scheduled_copy(None, file), release.run_sql(""), release.run_script("")));
@@ -118,7 +117,7 @@ fn _changes_are_send(
 ) {
     fn check(_: impl Send) {}
     let options = &ApplyOptions::default();
-    check(async { cluster.install_from_copy(change.1, cluster.download_first_copy(change.0, None).await?).await });
+    check(cluster.download_first_copy(change.0, None));
     check(cluster.deploy(change.0, options));
     check(cluster.check_backup_stores(change.0, Some(change.1)));
     check((cluster.prepare_apply(change.0, options), cluster.apply(change.1), cluster.finish(change.2, options)));

@@ -20,18 +20,16 @@ pub struct Options {
     pub login: Option<Login>,
     /// The limit for each wait, such as for pods to join, and for silence during a transfer. The default is 10 minutes.
     pub timeout: Duration,
-    /// Is told what long operations are doing.
-    pub progress: fn(Progress<'_>),
-    listener: Option<Callback<Listener>>,
+    listener: Callback<Listener>,
 }
 
 type Listener = dyn Fn(Progress<'_>) + Send + Sync;
 
 impl Options {
-    /// Sets a closure that is told instead of the function [`progress`](Self::progress).
+    /// Sets a closure that is told what long operations are doing.
     #[must_use]
     pub fn with_progress(self, listener: impl Fn(Progress<'_>) + Send + Sync + 'static) -> Self {
-        Self { listener: Some(Callback(Arc::new(listener))), ..self }
+        Self { listener: Callback(Arc::new(listener)), ..self }
     }
 
     /// Returns how long a container lives that serves downloads. A download may take longer than any wait.
@@ -40,10 +38,7 @@ impl Options {
     }
 
     pub(crate) fn report(&self, progress: Progress<'_>) {
-        match &self.listener {
-            Some(Callback(listener)) => listener(progress),
-            None => (self.progress)(progress),
-        }
+        (self.listener.0)(progress);
     }
 }
 
@@ -67,15 +62,13 @@ impl<F: ?Sized> RefUnwindSafe for Callback<F> {}
 
 impl Default for Options {
     fn default() -> Self {
-        let timeout = Duration::from_mins(10);
         Self {
             kubeconfig: None,
             context: None,
             namespace: None,
             login: None,
-            timeout,
-            progress: |_| {},
-            listener: None,
+            timeout: Duration::from_mins(10),
+            listener: Callback(Arc::new(|_| {})),
         }
     }
 }
@@ -84,8 +77,8 @@ impl Default for Options {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Progress<'a> {
-    /// A step begins.
-    Step(&'a str),
+    /// A step begins, or an operation [warns](Self::is_warning) of something.
+    Step(StepText<'a>),
     /// Something takes a while, for this reason.
     Waiting(&'a str),
     /// A part of a file has been copied.
@@ -99,9 +92,32 @@ pub enum Progress<'a> {
 }
 
 impl Progress<'_> {
-    /// Returns whether it is a step that warns of something. Its text begins with `warning: `.
+    /// Returns whether it is a warning.
     pub fn is_warning(&self) -> bool {
-        matches!(self, Self::Step(text) if text.trim_start().starts_with("warning: "))
+        matches!(self, Self::Step(text) if text.is_warning)
+    }
+}
+
+/// The text of [`Progress::Step`]. `Display` writes `warning: ` before that of a warning.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct StepText<'a> {
+    pub(crate) text: &'a str,
+    pub(crate) is_warning: bool,
+}
+
+impl<'a> StepText<'a> {
+    /// Returns the text without `warning: `, for a log that has levels.
+    pub fn as_str(self) -> &'a str {
+        self.text
+    }
+}
+
+impl fmt::Display for StepText<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.is_warning {
+            f.write_str("warning: ")?;
+        }
+        f.write_str(self.text)
     }
 }
 

@@ -68,7 +68,7 @@ pub(crate) fn run(args: &TestArgs) -> Result<Verdict, Failure> {
         }
         let show: fn(&CaseResult) = match args.output {
             Format::Text => |result| _ = output::print_prose(&line(result)),
-            Format::Junit => |result| live::show(Progress::Step(&line(result))),
+            Format::Junit => |result| live::show_step(&line(result)),
         };
         let results = live::until_interrupted(cluster.run_trial(&trial, show)).await;
         let name = &trial.release;

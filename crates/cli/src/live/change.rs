@@ -107,7 +107,7 @@ impl ChangeArgs {
         options.create_namespace = create_namespace;
         options.accept_stranded_pods = true;
         if !self.yes {
-            options.confirm = |_| ask();
+            options = options.with_confirm(|_| ask());
         }
         options
     }

@@ -106,23 +106,14 @@ impl Cluster {
     /// If the change has an owner or an obstacle, or the release has changed since it was planned. If a step fails, the release
     /// returns to its last working state where that is safe; the message says whether it did.
     pub async fn apply(&self, change: &Change) -> Result<Revision> {
-        self.apply_with(change, &change.options).await
-    }
-
-    pub(super) async fn apply_with(&self, change: &Change, options: &ApplyOptions) -> Result<Revision> {
         let has_begun = AtomicBool::new(false);
-        let result = self.lock_and_apply(change, options, &has_begun).boxed().await;
+        let result = self.lock_and_apply(change, &has_begun).boxed().await;
         let state = if has_begun.into_inner() { ReleaseState::Unfinished } else { ReleaseState::Unchanged };
         result.map_err(|error| error.with_state(state))
     }
 
     /// A lost lock drops the work, so `has_begun` must outlive it.
-    async fn lock_and_apply(
-        &self,
-        change: &Change,
-        options: &ApplyOptions,
-        has_begun: &AtomicBool,
-    ) -> Result<Revision> {
+    async fn lock_and_apply(&self, change: &Change, has_begun: &AtomicBool) -> Result<Revision> {
         change.check_allowed()?;
         if change.options.create_namespace && self.api.get::<Namespace>(self.namespace()).await?.is_none() {
             let namespace =
@@ -136,10 +127,11 @@ impl Cluster {
         if let Some(holder) = &change.waiting_run {
             lock.ask_to_stop(holder).await?;
         }
-        lock.hold(self.apply_locked(change, options, has_begun)).await
+        lock.hold(self.apply_locked(change, has_begun)).await
     }
 
-    async fn apply_locked(&self, change: &Change, options: &ApplyOptions, has_begun: &AtomicBool) -> Result<Revision> {
+    async fn apply_locked(&self, change: &Change, has_begun: &AtomicBool) -> Result<Revision> {
+        let options = &change.options;
         // This stage begins under the lock, so it has no answer from the first plan.
         let stage = Box::pin(self.read_ahead(&change.desired)).await;
         let now = change.confirm(stage.plan_change(&change.desired, options).await?)?;

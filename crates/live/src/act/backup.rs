@@ -72,7 +72,7 @@ impl Release {
             let (leader, state) = current.leader().map_err(|error| if can_help { error.and(hint) } else { error })?;
             let content = self.save(leader, state, true, file).await?;
             if let Some(gap) = open_transaction(&current.seen, state) {
-                self.options.step(&format!("warning: {gap}"));
+                self.options.warn(&gap);
             }
             Ok(content)
         };
@@ -96,7 +96,7 @@ impl Release {
         }
         match self.back_up_newest_pod(file).await {
             Err(damage) if damage.is_damage() => {
-                self.options.step(&format!("warning: {damage}"));
+                self.options.warn(&damage.to_string());
                 self.back_up_best(self.observe_with_faults().await?, file).boxed().await
             }
             result => result,
@@ -206,7 +206,7 @@ impl Release {
         let in_pod = if needs_node { Some(Integrity::ask(node).boxed().await) } else { None };
         let content = examined.judge(node.has_extensions, in_pod.as_ref());
         if let Some(doubt) = content.doubt() {
-            self.options.step(&format!("warning: {doubt}"));
+            self.options.warn(&doubt);
         }
         content.unless_damaged().map_err(|bad| bad.into_error(&name))
     }

@@ -78,7 +78,7 @@ impl Release {
         for pod in pods {
             self.options.step(&format!("Restarting {pod}, because clients still write over open connections"));
             if permitted(self.options.reconnect(|| self.replace_pod(pod)).await)?.is_none() {
-                self.options.step("warning: you may not delete pods, so the connections stay open");
+                self.options.warn("you may not delete pods, so the connections stay open");
                 return Ok(false);
             }
             self.wait_for_all_pods().await?;

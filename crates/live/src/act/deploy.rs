@@ -134,7 +134,7 @@ impl Cluster {
             }
             // The new values may be the correction.
             Err(error) if !unfinished.is_desired && error.kind() == ErrorKind::Failed => {
-                self.options.step(&format!("warning: {error}"));
+                self.options.warn(&error.to_string());
                 Ok(None)
             }
             Err(error) => Err(error),

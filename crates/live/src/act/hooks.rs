@@ -116,9 +116,7 @@ impl HookRun<'_> {
                     let patched = permitted(owned.patch(&json!({ "spec": { TIME_TO_LIVE: seconds } })).await)?;
                     if patched.is_none() {
                         let job = reference(hook.0);
-                        self.cluster
-                            .options
-                            .step(&format!("warning: {job} doesn't expire, because you may not patch Jobs"));
+                        self.cluster.options.warn(&format!("{job} doesn't expire, because you may not patch Jobs"));
                     }
                 }
                 _ => {}

@@ -15,8 +15,8 @@ use crate::connect::guard::Owned;
 use crate::connect::kubernetes::runs_rqlite;
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
+use crate::judge::change::Desired;
 use crate::judge::change::backups::{backup_job, loaded_first_backup};
-use crate::judge::change::{Change, Desired};
 use crate::observe::backup_file::FirstCopy;
 use crate::observe::revision::{FirstBackup, Revision, RevisionStatus};
 use crate::observe::scheduled::{Jobs, is_meant, newest};
@@ -49,20 +49,6 @@ impl Cluster {
         let (name, file, content) = self.with_objects(&needed, Box::pin(newest::fetch(&jobs, &cron_job, copy))).await?;
         let warnings = self.warn_of_uploads(desired, &name).await?;
         Ok(FirstCopy { name, content, warnings, was_loaded, file, cron_job, needed })
-    }
-
-    /// Applies the change that installs a release, and loads the backup. The release's job never deletes the backups that exist now.
-    ///
-    /// The Services for clients are closed until each node has the backup. The revision has its name until then, so after an
-    /// interruption, [`finish`](Self::finish) and each later change load it.
-    ///
-    /// # Errors
-    /// As for [`apply`](Self::apply) and [`Release::restore`].
-    #[doc(alias = "install_from_backup")]
-    pub async fn install_from_copy(&self, change: &Change, copy: FirstCopy) -> Result<Revision> {
-        let mut options = change.options.clone().with_first_copy(copy);
-        options.keep_clients_away = false;
-        self.apply_with(change, &options).await
     }
 
     pub(super) async fn protect_backups(&self, release: &str, copy: &FirstCopy) -> Result<()> {
@@ -146,8 +132,8 @@ impl Release {
     pub(super) async fn warn_of_early_backups(&self) {
         if self.cron_job().await.ok().flatten().is_some_and(|(job, _)| job.status()["lastSuccessfulTime"].is_string()) {
             let job = self.commands().rqchart("backup", "--job");
-            self.options.step(&format!(
-                "warning: the job has run before the load, so the newest backup may lack the rows. This makes a new one: {job}"
+            self.options.warn(&format!(
+                "the job has run before the load, so the newest backup may lack the rows. This makes a new one: {job}"
             ));
         }
     }

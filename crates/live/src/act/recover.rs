@@ -213,7 +213,7 @@ impl Release {
             return Ok(());
         };
         self.options.step(&format!("Saving the data of {} in {}", pod.name, file.display()));
-        let warn = |error: Error| self.options.step(&format!("warning: no backup was saved: {error}"));
+        let warn = |error: Error| self.options.warn(&format!("no backup was saved: {error}"));
         match self.save_follower(&current, pod, state, file).await {
             Ok(copy) => copy.gaps.iter().for_each(|gap| self.options.step(&format!("  {gap}"))),
             Err(error) if error.is_damage() => {

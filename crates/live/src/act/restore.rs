@@ -151,10 +151,8 @@ impl Release {
         let seen = permitted(SeenWorkload::read(&self.api, &hook).await)?;
         if seen.is_none_or(|seen| seen.is_some_and(|seen| !seen.has_ended())) {
             let stop = self.commands().way_to_stop(&hook);
-            self.options.step(&format!(
-                "warning: the hook {} hasn't ended, and can change the restored data. {stop}",
-                hook.reference()
-            ));
+            self.options
+                .warn(&format!("the hook {} hasn't ended, and can change the restored data. {stop}", hook.reference()));
         }
         Ok(())
     }
@@ -185,8 +183,7 @@ impl Release {
     async fn end_wait(&self) -> Result<()> {
         let Some(revision) = self.last_revision().await?.and_then(end_wait) else { return Ok(()) };
         if permitted(self.options.retry(|| revision::save(&self.api, self.name(), &revision)).await)?.is_none() {
-            self.options
-                .step("warning: you may not write the revision, so the next apply needs --allow backup-not-loaded");
+            self.options.warn("you may not write the revision, so the next apply needs --allow backup-not-loaded");
         }
         self.warn_of_early_backups().await;
         Ok(())
@@ -217,8 +214,8 @@ impl Release {
         }
         room::check_restore(&current.seen, restore.content.bytes, scales_in || current.seen.pods.len() == 1)?;
         if state.open_transaction {
-            self.options.step(&format!(
-                "warning: a client's transaction is open. A restore drops all writes since its BEGIN, and can't save them. See {}",
+            self.options.warn(&format!(
+                "a client's transaction is open. A restore drops all writes since its BEGIN, and can't save them. See {}",
                 self.commands().status()
             ));
         }
@@ -235,7 +232,7 @@ impl Release {
             tokio::join!(restore.content.clone().for_node(leader), Copies::ask_pods(&current).boxed());
         let damage = diagnose(&current.seen, &copies).evidence();
         for sentence in &damage {
-            self.options.step(&format!("warning: {sentence}"));
+            self.options.warn(&sentence);
         }
         let (has_damage, replaced_bytes) = (!damage.is_empty(), state.database_bytes);
         Ok(Restore { content, replaced_bytes, scales_in, has_damage, broken_pod, ..restore })
@@ -290,7 +287,7 @@ impl Release {
         if !has_leader {
             self.close_services().await?;
         } else if !self.keep_clients_away().await? {
-            self.options.step("warning: clients are still writing, and can't be kept away");
+            self.options.warn("clients are still writing, and can't be kept away");
         }
         self.options.step(&format!("Saving the present data in {}", save_as.display()));
         let position = if has_leader && !restore.starts_over { Some(self.position().await?) } else { None };
@@ -322,7 +319,7 @@ impl Release {
     ) -> Result<Content> {
         if !restore.has_damage {
             match usual.await {
-                Err(error) if error.is_damage() => self.options.step(&format!("warning: {error}")),
+                Err(error) if error.is_damage() => self.options.warn(&error.to_string()),
                 saved => return saved,
             }
         }
@@ -337,8 +334,8 @@ impl Release {
             let position = Position::new(leader, state);
             let is_unchanged = since.is_some_and(|since| since.is_unchanged_in(&position));
             if !is_unchanged && self.save_if_newer_or_damaged((leader, state), known, file).await? {
-                self.options.step(&format!(
-                    "warning: clients have written meanwhile. The load replaces that data, so it is saved in {}",
+                self.options.warn(&format!(
+                    "clients have written meanwhile. The load replaces that data, so it is saved in {}",
                     file.display()
                 ));
             }

@@ -1,8 +1,6 @@
-//! Opens rqlite's shell in a pod.
+//! Chooses the pod for SQL, and runs dot commands with rqlite's shell there.
 
 use std::time::Duration;
-
-use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite};
 
 use crate::connect::release::Release;
 use crate::connect::rqlite::Node;
@@ -11,7 +9,7 @@ use crate::observe::gather::Depth;
 use crate::observe::observation::Observation;
 use crate::options::Login;
 
-/// Keeps a login from the input in a file, and prints its name. A terminal would echo the password.
+/// Keeps a login from the input in a file, and prints its name. An argument would be in the audit log.
 const KEEP_LOGIN: &str = r#"file=$(mktemp) && head -n 1 >"$file" && echo "$file""#;
 /// Its argument is the file with the login, if there is one. It keeps its standard error open, because closing that also ends its input.
 const SHELL: &str = r#". /etc/rqlite/env.sh
@@ -19,45 +17,24 @@ if [ -n "$1" ]; then file=$1; set -- -u "$(cat "$file")"; rm "$file"; else shift
 [ ! -d "$tls" ] || set -- "$@" -s https -c "$tls/ca.crt" -d "$tls/tls.crt" -k "$tls/tls.key"
 HOME=/tmp NO_PROXY='*' exec rqlite -H "$here" "$@" 3>&2 2>&1"#;
 
-/// rqlite's shell in a pod, ready to be started.
-#[derive(Debug)]
-pub struct Shell<'a> {
-    release: &'a Release,
-    pod: String,
-    /// The pod's file with the login. Empty without users.
-    login_file: String,
-}
-
 impl Release {
-    /// Chooses the leader's pod for a shell, or without a leader any that answers. The user is that of the options, or the one
-    /// of the Secret with the most permissions.
-    ///
-    /// # Errors
-    /// If no pod answers.
-    pub async fn prepare_shell(&self) -> Result<Shell<'_>> {
-        let (node, _) = self.node_for_shell(false).await?;
-        self.name_user(&node);
-        self.shell_in(&node).await
-    }
-
     pub(super) fn name_user(&self, node: &Node) {
         if let Some(login) = node.access.personal_login() {
             self.options.step(&format!("Logging in as {}", login.name));
         }
     }
 
-    async fn shell_in(&self, node: &Node) -> Result<Shell<'_>> {
-        let login_file = match node.access.personal_login() {
-            Some(login) => self.keep_login(self.container_of(&node.pod), login).await?,
-            None => String::new(),
-        };
-        Ok(Shell { release: self, pod: node.pod.clone(), login_file })
-    }
-
     /// Runs one dot command, and returns its output without the greeting and the prompts.
     pub(super) async fn run_dot_command(&self, node: &Node, command: &str) -> Result<String> {
+        let at = self.container_of(&node.pod);
+        let login_file = match node.access.personal_login() {
+            Some(login) => self.keep_login(at, login).await?,
+            None => String::new(),
+        };
+        // Older API servers can't pass on the end of the input.
+        let input = format!("{command}\n.exit\n");
         let mut output = Vec::new();
-        self.shell_in(node).await?.run(command.as_bytes(), &mut output, None).await?;
+        self.api.attach(at, SHELL, &[login_file.trim()], input.as_bytes(), &mut output).await?;
         let output = String::from_utf8_lossy(&output);
         let Some(rest) = output.splitn(4, '\n').nth(3) else { return Ok(output.into_owned()) };
         let prompt = rest.split_inclusive(' ').next().filter(|word| word.ends_with("> ")).unwrap_or_default();
@@ -102,25 +79,5 @@ impl Release {
         let keep = self.api.pipe(at, KEEP_LOGIN, &[], &mut input, &mut file);
         tokio::time::timeout(Duration::from_secs(30), keep).await.map_err(|_| Error::no_answer(at.0))??;
         Ok(String::from_utf8_lossy(&file).into_owned())
-    }
-}
-
-impl Shell<'_> {
-    /// Runs it until it or its input ends. `terminal` has the columns and rows, if the input is a terminal in raw mode.
-    ///
-    /// Each line runs as a statement of its own, and nothing checks whether it can be replicated. Prefer [`Release::run_sql`] for SQL.
-    ///
-    /// # Errors
-    /// If the connection breaks. The shell reports errors of statements only in its output.
-    pub async fn run(
-        self,
-        input: impl AsyncRead + Unpin,
-        output: impl AsyncWrite + Unpin,
-        terminal: Option<(u16, u16)>,
-    ) -> Result<()> {
-        let at = self.release.container_of(&self.pod);
-        // Older API servers can't pass on the end of the input.
-        let input = input.chain(&b"\n.exit\n"[..]);
-        self.release.api.attach(at, SHELL, &[self.login_file.trim()], (input, output), terminal).await
     }
 }

@@ -41,7 +41,8 @@ pub struct SqlOptions {
 }
 
 impl Release {
-    /// Runs statements, which semicolons separate, up to the first one that fails. The user is the same as for a [shell](Self::prepare_shell).
+    /// Runs statements, which semicolons separate, up to the first one that fails. The user is that of the options, or the one of the
+    /// Secret with the most permissions.
     ///
     /// Consecutive writes run in one transaction. A statement that begins with SELECT, WITH, VALUES, PRAGMA, EXPLAIN or VACUUM ends it.
     /// A pragma such as `foreign_keys` holds only for this SQL. A single `COMMIT` or `ROLLBACK` ends a transaction that another client has left open.

@@ -147,7 +147,7 @@ impl Cluster {
         if self.locked_releases().iter().any(|locked| locked == release)
             && let Some(sentence) = Box::pin(self.gate(release).open_if_whole()).await
         {
-            self.options.step(&format!("warning: {sentence}"));
+            self.options.warn(&sentence);
         }
         self.lock(release).release_dropped().await
     }

@@ -69,7 +69,7 @@ impl<'a> Gate<'a> {
             let standing = guard.ownership.judge(service);
             if !standing.is_part() {
                 let name = &service.name;
-                self.options.step(&format!("warning: Service/{name} stays open to clients, because {standing}"));
+                self.options.warn(&format!("Service/{name} stays open to clients, because {standing}"));
                 continue;
             }
             self.options.step(&format!("Closing Service/{} to clients", service.name));
@@ -84,8 +84,7 @@ impl<'a> Gate<'a> {
             }
         }
         if self.has_load_balancer(&services, sets).await {
-            self.options
-                .step("warning: a load balancer can need minutes to reach the pods after the Services are opened");
+            self.options.warn("a load balancer can need minutes to reach the pods after the Services are opened");
         }
         Ok(true)
     }
@@ -118,7 +117,7 @@ impl<'a> Gate<'a> {
     }
 
     fn warn_of_open(self, cause: &str) {
-        self.options.step(&format!("warning: clients aren't kept away, so their writes can be lost: {cause}"));
+        self.options.warn(&format!("clients aren't kept away, so their writes can be lost: {cause}"));
     }
 
     /// Adds what closes a Service to its manifest, or to a patch.

@@ -3,9 +3,9 @@
 //! Kubernetes gives most causes the same code and reason, so only its message tells them apart. No other module reads that message.
 //! It also has the names of objects, so each text that is looked for has a character that no name has.
 
-use std::error::Error;
-
 use kube::core::Status;
+
+use crate::error::Error;
 
 /// A cause of a refusal. Several can fit one answer.
 #[derive(Clone, Copy)]
@@ -67,9 +67,9 @@ impl Refusal<'_> {
     }
 
     /// Returns whether it has caused an error of this crate.
-    pub(crate) fn has_caused(self, error: &impl Error) -> bool {
-        let source = error.source().and_then(|source| source.downcast_ref::<kube::Error>());
-        matches!(source, Some(kube::Error::Api(status)) if self.fits(status))
+    pub(crate) fn has_caused(self, error: &Error) -> bool {
+        let cause = error.causes().next().and_then(|cause| cause.downcast_ref::<kube::Error>());
+        matches!(cause, Some(kube::Error::Api(status)) if self.fits(status))
     }
 }
 
@@ -81,7 +81,7 @@ mod tests {
     fn only_the_answer_of_the_server_counts() {
         let error = |reason: &str| {
             let status = Status { reason: reason.to_owned(), ..Status::default() };
-            crate::Error::refused("already: exceeded quota").with_source(kube::Error::Api(status.boxed())).after("a")
+            Error::refused("already: exceeded quota").with_source(kube::Error::Api(status.boxed())).after("a")
         };
         assert!(Refusal::Taken.has_caused(&error("AlreadyExists")));
         assert!(!Refusal::Taken.has_caused(&error("Invalid")) && !Refusal::Quota.has_caused(&error("Invalid")));

@@ -5,7 +5,7 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 use crate::error::{Result, answered};
-use crate::options::{Options, Progress};
+use crate::options::{Options, Progress, StepText};
 
 /// The time between two attempts.
 const PAUSE: Duration = Duration::from_millis(500);
@@ -14,7 +14,15 @@ const REPORTS: Duration = Duration::from_secs(10);
 
 impl Options {
     pub(crate) fn step(&self, text: &str) {
-        super::activity::note_step(text);
+        self.report_step(StepText { text, is_warning: false });
+    }
+
+    pub(crate) fn warn(&self, text: &str) {
+        self.report_step(StepText { text, is_warning: true });
+    }
+
+    fn report_step(&self, text: StepText<'_>) {
+        super::activity::note_step(&text.to_string());
         self.report(Progress::Step(text));
     }
 

@@ -92,7 +92,7 @@ impl Release {
         }
         let own = listing.own();
         for ScheduledCopy { name, .. } in own.iter().filter(|copy| copy.is_held) {
-            self.options.step(&format!("warning: {}", held::message(name)));
+            self.options.warn(&held::message(name));
             self.options.step(&format!("  This restores it: {}", self.commands().restore_copy(name)));
             self.options.step(&format!("  This lets it go: {}", held::let_go(&self.commands(), name)));
         }
@@ -125,7 +125,7 @@ impl Release {
         let missing =
             || Error::refused(format!("{} has no scheduled backups: set backup.scheduled.schedule", self.name()));
         let (own, twin) = self.cron_job().await?.ok_or_else(missing)?;
-        twin.inspect(|twin| self.options.step(&format!("warning: {}", same_names(&own.name, twin))));
+        twin.inspect(|twin| self.options.warn(&same_names(&own.name, twin)));
         Ok(own)
     }
 }

@@ -64,7 +64,7 @@ impl Run<'_> {
         self.journal.end_database();
         if let Some(reason) = self.check_database().await? {
             if !self.revision.application.hooks.is_empty() {
-                self.cluster.options.step(&format!("warning: {}", waiting_warning(reason)));
+                self.cluster.options.warn(&waiting_warning(reason));
             }
             if self.journal.has_first_hooks() {
                 return Ok(());

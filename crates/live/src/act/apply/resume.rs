@@ -70,7 +70,7 @@ impl Cluster {
                     self.save_revision(release, &revision).await?;
                 }
                 if let Some(warning) = resume::add_backup(&mut revision, options) {
-                    self.options.step(&format!("warning: {warning}"));
+                    self.options.warn(&warning);
                 }
             }
             let delete =
@@ -82,7 +82,7 @@ impl Cluster {
             let loads_backup =
                 revision.journal.as_ref().is_some_and(|it| it.loads_backup() || it.unfinished_first_backup().is_some());
             if let Some(reason) = found.closed.filter(|_| !loads_backup && !options.keep_clients_away) {
-                self.options.step(&format!("warning: {}", opening_warning(reason, &self.commands(release))));
+                self.options.warn(&opening_warning(reason, &self.commands(release)));
             }
             let run = Box::pin(async {
                 let mut run = Run::new(self, release, options, revision, earlier);

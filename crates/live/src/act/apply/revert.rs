@@ -72,7 +72,7 @@ impl Run<'_> {
         }
         let mut found = self.cluster.inventory(self.release, &self.all_manifests(), &objects).await?;
         for kept in keep_sizes(&mut objects, &found.objects) {
-            self.cluster.options.step(&format!("warning: {kept}"));
+            self.cluster.options.warn(&kept.to_string());
         }
         let objects = &objects;
         let version = self.cluster.version().await?;

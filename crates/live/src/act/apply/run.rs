@@ -144,11 +144,11 @@ impl<'a> Run<'a> {
         // The schema can come from a Secret or a backup, which no rule sees.
         if let Ok(current) = async { self.release_of(&set.name).await?.observe().await }.await {
             for warning in schema::warnings(&schema::hazards(&current).await) {
-                self.cluster.options.step(&format!("warning: {warning}"));
+                self.cluster.options.warn(&warning);
             }
         }
         let Some(log) = self.init_log(&set.name).await else { return };
-        log.warnings().for_each(|warning| self.cluster.options.step(&format!("warning: {warning}")));
+        log.warnings().for_each(|warning| self.cluster.options.warn(&warning));
     }
 
     /// Runs the remaining steps of the database. Then waits until all pods are members that have caught up, unless the end of the run

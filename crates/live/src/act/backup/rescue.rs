@@ -178,8 +178,8 @@ impl Release {
         let content = Examined::read(part.path(), &name).await?.judge(self.has_extensions(), None);
         keep(part, file)?;
         if let Integrity::Damaged(evidence) = &content.integrity {
-            self.options.step(&format!(
-                "warning: {name} was saved unchecked, because it {evidence}. The sqlite3 from sqlite.org reads what is left: \
+            self.options.warn(&format!(
+                "{name} was saved unchecked, because it {evidence}. The sqlite3 from sqlite.org reads what is left: \
                  sqlite3 {} .recover | sqlite3 recovered.sqlite",
                 quoted(&name)
             ));

@@ -64,7 +64,7 @@ impl Cluster {
         if state != HookState::Succeeded || patience != Patience::WhileStarting {
             let failed = (state != HookState::Succeeded).then_some(&manifest);
             if let Err(error) = run.clean_up(failed).await {
-                self.options.step(&format!("warning: the hooks weren't deleted: {error}"));
+                self.options.warn(&format!("the hooks weren't deleted: {error}"));
             }
         }
         Ok(Some(state))

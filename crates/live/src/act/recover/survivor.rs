@@ -50,8 +50,7 @@ impl Release {
         match self.options.reconnect(|| self.api.run(container, SCRIPT, &["try"], limit)).await?.trim() {
             "open" => {}
             "no room" => {
-                self.options
-                    .step(&format!("warning: {pod} has no room to check whether its log ends inside a transaction"));
+                self.options.warn(&format!("{pod} has no room to check whether its log ends inside a transaction"));
                 return Ok(());
             }
             _ => return Ok(()),

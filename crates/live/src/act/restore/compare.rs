@@ -69,7 +69,7 @@ impl Release {
         self.options.step("Clients have written since the load, so the pods are compared with each other");
         let rows = self.options.retry(|| async { self.compare_rows().await }).await?;
         for NotCompared { pod, reason } in &rows.not_compared {
-            self.options.step(&format!("warning: {pod} wasn't compared: {reason}"));
+            self.options.warn(&format!("{pod} wasn't compared: {reason}"));
         }
         // With a default such as `random()`, each write makes the pods differ.
         let is_explained =

@@ -71,8 +71,8 @@ impl Release {
         let now = self.position().await?;
         let has_other_writes = limit.is_some_and(|limit| now.write_index > limit);
         if has_other_writes {
-            self.options.step(
-                "warning: writes may have been lost. Somebody else has written during the load, and a write from just \
+            self.options.warn(
+                "writes may have been lost. Somebody else has written during the load, and a write from just \
                  before it is neither in the database nor in a saved file",
             );
         }
@@ -87,8 +87,8 @@ impl Release {
         // The first write of a new cluster overwrites the upload of its predecessor.
         let old_uploads = if state.write_index == 0 { self.old_uploads(&current.seen).await } else { Vec::new() };
         if let Some(upload) = old_uploads.iter().find(|upload| !matches!(upload.fate, Fate::Kept { .. })) {
-            self.options.step(&format!(
-                "warning: the backup isn't uploaded yet, because {} may be an earlier upload that wasn't kept. The first write \
+            self.options.warn(&format!(
+                "the backup isn't uploaded yet, because {} may be an earlier upload that wasn't kept. The first write \
                  overwrites it. See {}",
                 upload.object,
                 self.commands().status()

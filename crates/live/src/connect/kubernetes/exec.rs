@@ -83,20 +83,16 @@ impl Api {
         check(at.0, &Box::pin(socket.exchange(input, output, self.connection.timeout)).await?)
     }
 
-    /// Runs a script for a person, without a time limit. `terminal` has the columns and rows.
+    /// Runs a script for a person, without a time limit.
     pub(crate) async fn attach(
         &self,
         at: (&str, &str),
         script: &str,
         arguments: &[&str],
-        (input, output): (impl AsyncRead + Unpin, impl AsyncWrite + Unpin),
-        terminal: Option<(u16, u16)>,
+        input: impl AsyncRead + Unpin,
+        output: impl AsyncWrite + Unpin,
     ) -> Result<()> {
-        let params = AttachParams::default().stderr(false).tty(terminal.is_some());
-        let mut socket = self.start_with_input(at, script, arguments, params).await?;
-        if let Some(size) = terminal {
-            socket.resize(size).await;
-        }
+        let socket = self.start_with_input(at, script, arguments, AttachParams::default().stderr(false)).await?;
         check(at.0, &socket.exchange(input, output, Duration::MAX).await?)
     }
 }

@@ -58,12 +58,6 @@ impl Socket {
         Self { watchdog: Some(Box::new(watchdog)), ..self }
     }
 
-    /// Tells a command the size of its terminal.
-    pub(super) async fn resize(&mut self, (columns, rows): (u16, u16)) {
-        let message = format!("\x04{{\"Width\":{columns},\"Height\":{rows}}}");
-        _ = self.stream.send(Message::binary(message)).await; // the exchange reports a broken connection
-    }
-
     /// Passes data both ways until the other side ends, or until no data has passed for `silence`.
     pub(super) async fn exchange(
         mut self,

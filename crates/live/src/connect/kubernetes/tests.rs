@@ -38,11 +38,12 @@ pub(crate) fn cluster(
 }
 
 #[tokio::test]
-async fn a_refusal_is_not_repeated_and_keeps_its_source() {
+async fn a_refusal_is_not_repeated_and_names_its_cause_once() {
     let cluster = cluster(Options::default(), |number, _, _| Some((if number == 0 { 422 } else { 200 }, json!({}))));
     let error = cluster.history("a").await.unwrap_err();
-    let source = std::error::Error::source(&error).unwrap().downcast_ref();
-    assert!(matches!(source, Some(kube::Error::Api(status)) if status.code == 422), "{error:?}");
+    let cause = error.causes().find_map(<dyn std::error::Error>::downcast_ref);
+    assert!(matches!(cause, Some(kube::Error::Api(status)) if status.code == 422), "{error:?}");
+    assert!(std::error::Error::source(&error).is_none());
 }
 
 #[tokio::test(start_paused = true)]
@@ -154,8 +155,9 @@ async fn work_ends_when_another_run_has_the_lease() {
 #[tokio::test]
 async fn a_closure_is_told_the_progress() {
     let (sender, steps) = std::sync::mpsc::channel();
-    let options =
-        Options::default().with_progress(move |it| sender.send(it == Progress::Step("Stopping the pods")).unwrap());
+    let options = Options::default().with_progress(move |it| {
+        sender.send(matches!(it, Progress::Step(text) if text.as_str() == "Stopping the pods")).unwrap()
+    });
     cluster(options, |_, _, _| Some((404, Value::Null)))
         .remove("a", Scope { with_volumes: false, with_hooks: true })
         .await

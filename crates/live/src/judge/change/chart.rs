@@ -99,8 +99,10 @@ mod tests {
     #[test]
     fn only_a_change_that_leaves_a_chart_behind_gets_a_warning() {
         let desired = |chart: Option<&str>, values: &str| {
-            let desired = Desired::from_manifests("rqlite", &render(values, &Target::default()).unwrap(), json!({}));
-            chart.iter().fold(desired, |desired, name| desired.with_chart(&example(name, ""), &json!({})))
+            let mut desired =
+                Desired::from_manifests("rqlite", &render(values, &Target::default()).unwrap(), json!({}));
+            desired.chart = chart.and_then(|name| OwnChart::new(&example(name, ""), &json!({}), &json!({})));
+            desired
         };
         let warning = |old: Option<&str>, has_own_object: bool, new: &Desired| {
             let (mut history, mut old) = (examples(&[RevisionStatus::Succeeded]), desired(old, ""));

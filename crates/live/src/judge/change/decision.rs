@@ -164,7 +164,7 @@ impl Change {
                 "the release has changed since this plan was made, so nothing was changed. Try again",
             ));
         }
-        // The caller has seen the other obstacles. But it can name the first backup after the plan.
+        // The caller has seen the other obstacles. But clients can have written since the plan, which forbids a first backup.
         let is_new =
             now.first_backup != self.first_backup || now.options.first_copy.is_some() && now.first_backup.is_none();
         now.obstacles.retain(|it| is_new && [BACKUP_NOT_LOADED, UPLOAD_LOST].contains(&it.id));

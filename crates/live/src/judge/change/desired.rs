@@ -2,7 +2,7 @@
 
 use rqchart::internal::parts::take_hooks;
 use rqchart::values::{Layer, merge};
-use rqchart::{Application, Chart, Findings, Input, Manifest, Manifests, Operation, Rendered, Renderer, Target};
+use rqchart::{Application, Findings, Input, Manifest, Manifests, Operation, Rendered, Renderer, Target};
 use rqchart_core::features::{self, Line};
 use rqchart_core::internal::remove_chart_key;
 use rqchart_core::plan::Source;
@@ -41,7 +41,7 @@ impl Desired {
     /// Renders and checks a release as `rqchart apply` does. Its revision stores the values and the chart.
     ///
     /// # Errors
-    /// If the chart is broken, or the values are invalid. [`source`](std::error::Error::source) has the [`rqchart::Error`] or the [`Findings`].
+    /// If the chart is broken, or the values are invalid. [`Error::findings`] says what is wrong with the values.
     ///
     /// # Example
     ///
@@ -83,7 +83,7 @@ impl Desired {
     ) -> Result<Self> {
         let input = Input { renderer, target, values: &renderer.merge(layers) };
         let rendered = input.run_with(Operation::Lint, application);
-        let rendered = rendered.map_err(|error| Error::refused(error.to_string()).with_source(error))?;
+        let rendered = rendered.map_err(|error| Error::refused(error.to_string()))?;
         Self::from_rendered(&target.name, rendered, renderer, layers)
     }
 
@@ -96,28 +96,17 @@ impl Desired {
         layers: &[Layer<'_>],
     ) -> Result<Self> {
         let notes = rendered.notes.take();
-        let manifests =
-            rendered.into_manifests().map_err(|findings| Error::refused(findings.to_string()).with_source(findings))?;
-        let desired = Self { notes, ..Self::from_manifests(release, &manifests, renderer.merge(layers).into_values()) };
-        Ok(desired.with_chart(renderer.chart(), merge(layers).values()))
+        let manifests = rendered.into_manifests().map_err(Error::invalid_values)?;
+        let desired = Self::from_manifests(release, &manifests, renderer.merge(layers).into_values());
+        let chart = OwnChart::new(renderer.chart(), &desired.values, merge(layers).values());
+        Ok(Self { chart, notes, ..desired })
     }
 
-    /// Takes the manifests that were rendered for a release. `values` are only stored in the revision.
-    ///
-    /// Prefer [`render`](Self::render). This function can't tell the user's values from the chart's, and stores a chart only up to
-    /// 256 KiB. [`with_chart`](Self::with_chart) corrects both.
-    #[deprecated(note = "use `Desired::render`")]
-    pub fn new(release: &str, manifests: &Manifests, values: Value) -> Self {
-        Self::from_manifests(release, manifests, values)
-    }
-
+    /// Takes the manifests that were rendered for a release. Its revision stores the values, but no chart.
     pub(crate) fn from_manifests(release: &str, manifests: &Manifests, mut values: Value) -> Self {
         // The revision has the chart itself, and must work without its source.
         remove_chart_key(&mut values);
-        // A large chart may not fit into the Secret of a program that has worked without storing it.
-        let chart = manifests.own_chart().and_then(|chart| OwnChart::new(chart, &values, &values));
         Self {
-            chart: chart.filter(|chart| chart.bytes() <= 256 << 10),
             features: features::describe(&manifests.topology),
             warnings: manifests.warnings.clone(),
             ..Self::from_objects(release, manifests.objects(), values)
@@ -186,14 +175,6 @@ impl Desired {
     #[must_use]
     pub fn with_source(self, source: Source) -> Self {
         Self { source, ..self }
-    }
-
-    /// Says which chart has rendered the manifests, so that [`Cluster::current_values`](crate::Cluster::current_values) returns it later.
-    ///
-    /// `given` are the values without those of the chart's `values.yaml`: the result of [`rqchart::values::merge()`] for the same layers.
-    #[must_use]
-    pub fn with_chart(self, chart: &Chart, given: &Value) -> Self {
-        Self { chart: OwnChart::new(chart, &self.values, given), ..self }
     }
 
     /// Records where its own chart came from, as the key `chart` would say it. A later warning shows that line.

@@ -38,19 +38,17 @@ pub struct ApplyOptions {
     pub atomic: bool,
     /// Whether to refuse a change that replaces the release's own chart by the built-in one. Otherwise that is a warning.
     pub protect_chart: bool,
-    /// Is called for each manual step, and returns whether it is done. It may block. The default says yes.
-    pub confirm: fn(&str) -> bool,
-    question: Option<Callback<Question>>,
+    question: Callback<Question>,
     pub(crate) first_copy: Option<FirstCopy>,
 }
 
 type Question = dyn Fn(&str) -> bool + Send + Sync;
 
 impl ApplyOptions {
-    /// Sets a closure that is asked instead of the function [`confirm`](Self::confirm).
+    /// Sets a closure that gets the text of each manual step, and returns whether the step is done. It may block. The default says yes.
     #[must_use]
     pub fn with_confirm(self, question: impl Fn(&str) -> bool + Send + Sync + 'static) -> Self {
-        Self { question: Some(Callback(Arc::new(question))), ..self }
+        Self { question: Callback(Arc::new(question)), ..self }
     }
 
     /// Sets the backup that the release starts from. The run that gets these options loads it before it lets clients in.
@@ -64,7 +62,7 @@ impl ApplyOptions {
     }
 
     pub(crate) fn ask(&self, text: &str) -> bool {
-        self.question.as_ref().map_or_else(|| (self.confirm)(text), |Callback(question)| question(text))
+        (self.question.0)(text)
     }
 }
 
@@ -83,8 +81,7 @@ impl Default for ApplyOptions {
             wait_for_jobs: false,
             atomic: false,
             protect_chart: false,
-            confirm: |_| true,
-            question: None,
+            question: Callback(Arc::new(|_| true)),
             first_copy: None,
         }
     }

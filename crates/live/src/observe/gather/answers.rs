@@ -143,6 +143,5 @@ async fn ask_node(node: Node, for_server: Duration) -> Answer {
 }
 
 fn is_forwarding_error(error: &Error) -> bool {
-    let mut causes = std::iter::successors(Some(error as &dyn std::error::Error), |error| error.source());
-    causes.any(<dyn std::error::Error>::is::<crate::connect::kubernetes::NotForwarded>)
+    error.causes().any(<dyn std::error::Error>::is::<crate::connect::kubernetes::NotForwarded>)
 }

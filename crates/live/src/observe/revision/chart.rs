@@ -93,10 +93,6 @@ impl OwnChart {
             && (!is_pulled || self.source == earlier.source)
     }
 
-    pub(crate) fn bytes(&self) -> usize {
-        self.files.values().map(String::len).sum()
-    }
-
     pub(crate) fn load(&self) -> Result<Chart> {
         Chart::from_files(self.files.clone()).map_err(|error| Error::cannot("read the chart of the revision", error))
     }

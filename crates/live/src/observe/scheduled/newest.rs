@@ -36,9 +36,8 @@ pub(crate) async fn fetch(jobs: &Jobs<'_>, cron_job: &Manifest, wanted: Option<&
                 Ok(fetched) => {
                     for ScheduledCopy { name, .. } in copies.iter().filter(|older| older.is_held) {
                         let (loss, newer) = (held::message(name), &copy.name);
-                        jobs.options.step(&format!(
-                            "warning: {loss}. {newer} may lack its rows. To get them, use --from-copy {name}"
-                        ));
+                        jobs.options
+                            .warn(&format!("{loss}. {newer} may lack its rows. To get them, use --from-copy {name}"));
                     }
                     return Ok(fetched);
                 }
@@ -50,7 +49,7 @@ pub(crate) async fn fetch(jobs: &Jobs<'_>, cron_job: &Manifest, wanted: Option<&
             if let Some(older) = copies.last() {
                 let reason = error.to_string();
                 let reason = reason.lines().last().unwrap_or_default();
-                jobs.options.step(&format!("warning: {reason}. Trying the older backup {}", older.name));
+                jobs.options.warn(&format!("{reason}. Trying the older backup {}", older.name));
             }
             first_error.get_or_insert(error);
         }

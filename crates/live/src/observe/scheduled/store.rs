@@ -93,9 +93,8 @@ impl Store<'_> {
         let mut copies: Vec<_> = lines.filter_map(copy).collect();
         let count = sort(&mut copies, Timestamp::now());
         for ScheduledCopy { name, .. } in copies[..count].iter().filter(|copy| copy.owner() == own) {
-            let warning =
-                format!("warning: {name} has a date in the future, so it counts as the oldest. Check the clocks");
-            self.jobs.options.step(&warning);
+            let warning = format!("{name} has a date in the future, so it counts as the oldest. Check the clocks");
+            self.jobs.options.warn(&warning);
         }
         Ok(Listing { own, copies })
     }

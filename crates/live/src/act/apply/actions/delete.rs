@@ -72,9 +72,8 @@ impl Run<'_> {
         }
         if answered(options.retry_for(FINALIZERS, || deleted.check_gone()).await)?.is_err() {
             let (name, finalizers) = (object.reference(), finalizers.join(", "));
-            options.step(&format!(
-                "warning: {name} is deleted, but stays until a controller removes its finalizer {finalizers}"
-            ));
+            options
+                .warn(&format!("{name} is deleted, but stays until a controller removes its finalizer {finalizers}"));
         }
         Ok(())
     }

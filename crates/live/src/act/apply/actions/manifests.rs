@@ -151,7 +151,7 @@ impl Run<'_> {
         let removed = live.as_ref().map(|live| lingering_fields::find(live, object)).unwrap_or_default();
         let applied = guard.apply_over(live, &objects, MANAGER, &removed.clear_aliases(sent)).await?;
         if let Some(warning) = removed.check(&objects, &applied.object, sent).boxed().await? {
-            self.cluster.options.step(&format!("warning: {warning}"));
+            self.cluster.options.warn(&warning);
         }
         let count = self.journal.replicas.iter().rfind(|(workload, _)| object.is_named_by(workload));
         if let Some((_, replicas)) = count.filter(|_| applied.object.metadata()["generation"] == 1) {
