@@ -1,6 +1,6 @@
 //! Runs SQL. Each way of `shell` has the same stages:
 //!
-//! 1. `step` splits the input, and `batch` groups its statements into requests.
+//! 1. `statement` splits the input, and `batch` groups its statements into requests.
 //! 2. `judge` refuses or warns of what can't be replicated.
 //! 3. `session` runs each batch: `pin` gives time and chance one value, and `request` words it for rqlited.
 //! 4. `answer` collects the results, or `console` prints them.
@@ -17,7 +17,7 @@ mod piped;
 mod repetition;
 mod request;
 mod session;
-mod step;
+mod statement;
 mod stored;
 mod syntax;
 mod table;
@@ -30,7 +30,7 @@ pub use console::{SqlConsole, SqlScreen};
 pub use endpoint::{PodEndpoint, PodTask, SqlEndpoint};
 pub use piped::PipedInput;
 pub use session::{SqlPlan, SqlSession};
-pub use step::SqlInput;
+pub use statement::SqlInput;
 
 /// How to run SQL. The default runs it despite warnings.
 #[derive(Debug, Clone, Default)]

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use crate::error::Error;
-use crate::judge::diagnosis::{Diagnosis, Step};
+use crate::judge::diagnosis::{Diagnosis, Remedy};
 use crate::judge::problems::Problem;
 use crate::observe::copies::SeenCopy;
 use crate::observe::integrity::Integrity;
@@ -101,7 +101,7 @@ impl Comparison {
     pub(crate) fn new(diagnosis: &Diagnosis<'_>) -> Self {
         let Diagnosis { seen, copies, .. } = diagnosis;
         let (reference, wrong) = (diagnosis.reference().unwrap_or_default(), diagnosis.wrong());
-        let is_blocked = matches!(diagnosis.step, Step::Wait(_));
+        let is_blocked = matches!(diagnosis.remedy, Remedy::Wait(_));
         let mut comparison = Self { problem: Problem::from_diagnosis(diagnosis), is_blocked, ..Self::default() };
         for copy @ SeenCopy { pod, database, not_compared, .. } in &copies.pods {
             let is_damaged = database.is_damaged() && seen.pod(pod).is_some_and(SeenPod::has_data);
@@ -109,7 +109,7 @@ impl Comparison {
                 Some(reason) => comparison.not_compared.push(NotCompared { pod: pod.clone(), reason }),
                 None if !is_damaged && copies.groups.are_equal(pod, reference) => comparison.equal.push(pod.clone()),
                 None => {
-                    let helps = matches!(diagnosis.step, Step::Rebuild(_))
+                    let helps = matches!(diagnosis.remedy, Remedy::Rebuild(_))
                         && wrong.contains(&pod.as_str())
                         && diagnosis.check_deletion(pod).is_ok();
                     let repair = helps.then(|| seen.commands.rebuild(pod));

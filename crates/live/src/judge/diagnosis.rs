@@ -3,7 +3,7 @@
 //! `ranking` finds the right copies, `step` chooses the repair, and `words` describes both.
 
 mod ranking;
-mod step;
+mod remedy;
 mod words;
 
 use std::cmp::Reverse;
@@ -14,16 +14,16 @@ use crate::observe::copies::{Copies, SeenCopy};
 use crate::observe::observation::{Observation, SeenPod};
 use crate::observe::stored_snapshot::Snapshot;
 use ranking::Ranking;
-use step::Choice;
+use remedy::Choice;
 
-pub(crate) use step::Step;
+pub(crate) use remedy::Remedy;
 
 #[derive(Debug)]
 pub(crate) struct Diagnosis<'a> {
     pub(crate) seen: &'a Observation,
     pub(crate) copies: &'a Copies,
     ranking: Ranking<'a>,
-    pub(crate) step: Step<'a>,
+    pub(crate) remedy: Remedy<'a>,
 }
 
 /// A place from which the rows can be saved, with its pod.
@@ -45,8 +45,8 @@ impl<'a> Origin<'a> {
 /// Returns the diagnosis. A stored snapshot that wasn't checked counts as fit to be sent, so the caller must check the one that
 /// [`Diagnosis::unchecked_snapshot`] names, and ask again.
 pub(crate) fn diagnose<'a>(seen: &'a Observation, copies: &'a Copies) -> Diagnosis<'a> {
-    let diagnosis = Diagnosis { seen, copies, ranking: Ranking::new(seen, copies), step: Step::None };
-    Diagnosis { step: step::choose(&diagnosis), ..diagnosis }
+    let diagnosis = Diagnosis { seen, copies, ranking: Ranking::new(seen, copies), remedy: Remedy::None };
+    Diagnosis { remedy: remedy::choose(&diagnosis), ..diagnosis }
 }
 
 impl<'a> Diagnosis<'a> {
@@ -61,7 +61,7 @@ impl<'a> Diagnosis<'a> {
 
     /// Whether only `restore --start-over` leads out.
     pub(crate) fn needs_new_disks(&self) -> bool {
-        self.step == Step::Decide(Choice::StartOver)
+        self.remedy == Remedy::Decide(Choice::StartOver)
     }
 
     /// Whether a pod is known to have the right rows, and no damage in its database.
@@ -135,9 +135,9 @@ impl<'a> Diagnosis<'a> {
     /// which the new disk of that pod would get.
     pub(crate) fn unchecked_snapshot(&self, replaced: Option<&str>) -> Option<&'a str> {
         let is_unchecked = |pod: &&str| self.copies.get(pod).is_some_and(|copy| copy.snapshot == Snapshot::Unchecked);
-        let source = match self.step {
-            Step::Rebuild(pod) => self.source_without(pod),
-            Step::Lead => self.sources().next(),
+        let source = match self.remedy {
+            Remedy::Rebuild(pod) => self.source_without(pod),
+            Remedy::Lead => self.sources().next(),
             _ => None,
         };
         // If all databases are damaged, a snapshot may still be intact.

@@ -64,7 +64,7 @@ pub(crate) enum Depth {
 /// What a detailed observation reads while the pods are asked. Lists are in the order of the pods.
 struct Details {
     disks: Vec<Result<Option<Disk>>>,
-    faults: Vec<faults::Diagnosis>,
+    faults: Vec<faults::PodFaults>,
     nodes: Result<Vec<Manifest>>,
     volumes: Result<Vec<Manifest>>,
 }

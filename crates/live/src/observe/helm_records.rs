@@ -94,7 +94,7 @@ fn recorded_objects(secret: &Manifest) -> Option<Vec<Manifest>> {
     struct Record {
         manifest: String,
     }
-    let packed = STANDARD.decode(STANDARD.decode(secret.text("/data/release")?).ok()?).ok()?;
+    let packed = STANDARD.decode(secret.data_entry("release")?).ok()?;
     let mut json = Vec::new();
     GzDecoder::new(packed.as_slice()).take(MAX_UNPACKED).read_to_end(&mut json).ok()?;
     let Record { manifest } = serde_json::from_slice(&json).ok()?;

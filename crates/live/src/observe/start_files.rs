@@ -3,8 +3,6 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use futures_util::future::join_all;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
@@ -72,7 +70,7 @@ fn compare(pod: &Manifest, container: &str, record: Option<&str>, objects: &[Man
         Some((objects.iter().find(|it| it.is_kind(kind) && it.name == name)?, key.to_owned()))
     };
     let has_changed = |(sum, path): &(&str, &str)| {
-        find(path).and_then(|(source, key)| content(source, &key)).is_some_and(|mut bytes| {
+        find(path).and_then(|(source, key)| source.data_entry(&key)).is_some_and(|mut bytes| {
             bytes.retain(|byte| path.starts_with('/') || !b"\r\n".contains(byte)); // as in start.sh
             checksum(&bytes) != *sum
         })
@@ -104,12 +102,6 @@ fn compare(pod: &Manifest, container: &str, record: Option<&str>, objects: &[Man
         })
     };
     paths.into_iter().filter_map(describe).collect()
-}
-
-fn content(source: &Manifest, key: &str) -> Option<Vec<u8>> {
-    let (plain, encoded) = if source.is_kind("Secret") { ("stringData", "data") } else { ("data", "binaryData") };
-    let text = source.object[plain][key].as_str().map(|text| text.as_bytes().to_vec());
-    text.or_else(|| STANDARD.decode(source.object[encoded][key].as_str()?).ok())
 }
 
 /// Returns the last change of an object by any tool, or by one that has written a key.

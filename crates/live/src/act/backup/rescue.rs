@@ -10,7 +10,7 @@ use crate::act::examine::Examination;
 use crate::act::volume::Volume;
 use crate::connect::release::Release;
 use crate::error::{Error, ErrorKind, Result};
-use crate::judge::diagnosis::{Origin, Step};
+use crate::judge::diagnosis::{Origin, Remedy};
 use crate::observe::content::{Content, Examined};
 use crate::observe::gather::LiveObservation;
 use crate::observe::integrity::Integrity;
@@ -26,7 +26,7 @@ impl Release {
         let diagnosis = examination.diagnosis();
         let save = self.commands().rqchart("backup", "--without-leader -o FILE");
         // The commands of the other steps begin with that one, or have nothing to save.
-        let can_save = matches!(diagnosis.step, Step::Rebuild(_) | Step::Lead);
+        let can_save = matches!(diagnosis.remedy, Remedy::Rebuild(_) | Remedy::Lead);
         diagnosis.explain(if can_save { damage.and(&format!("This saves an intact database: {save}")) } else { damage })
     }
 

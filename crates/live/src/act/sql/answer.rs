@@ -10,7 +10,7 @@ use super::endpoint::SqlEndpoint;
 use super::flags::FOREIGN_KEYS;
 use super::request::missing_rows;
 use super::session::{SqlPlan, SqlSession};
-use super::step::{Kind, SqlInput};
+use super::statement::{Kind, SqlInput};
 use super::stored;
 use crate::error::{ErrorKind, Result};
 
@@ -58,7 +58,7 @@ impl<E: SqlEndpoint> SqlSession<E> {
     async fn collect(&mut self, plan: &SqlPlan<'_>) -> Result<SqlAnswer> {
         let mut answer = SqlAnswer { results: Vec::new(), error: None, warnings: plan.warnings().to_vec() };
         for batch in &plan.batches {
-            let (first, last) = (batch.steps.start + 1, batch.steps.end);
+            let (first, last) = (batch.statements.start + 1, batch.statements.end);
             let results = self.run(plan, batch).await.map_err(|error| match error.kind() {
                 ErrorKind::Forbidden | ErrorKind::Refused if answer.results.is_empty() => error,
                 ErrorKind::Forbidden | ErrorKind::Refused => {
@@ -79,24 +79,24 @@ impl<E: SqlEndpoint> SqlSession<E> {
     }
 
     async fn add(&mut self, answer: &mut SqlAnswer, plan: &SqlPlan<'_>, batch: &Batch, results: Vec<Value>) {
-        for (mut result, index) in results.into_iter().zip(batch.steps.clone()) {
-            let step = &plan.steps[index];
-            match step.kind {
+        for (mut result, index) in results.into_iter().zip(batch.statements.clone()) {
+            let statement = &plan.statements[index];
+            match statement.kind {
                 Kind::Begin | Kind::Commit | Kind::Rollback => continue,
                 Kind::Set(FOREIGN_KEYS, _) if plan.input == SqlInput::Script && !batch.is_atomic => continue,
                 _ => {}
             }
-            let can_repeat = step.kind == Kind::Query
+            let can_repeat = statement.kind == Kind::Query
                 && !batch.is_atomic
-                && !begins_with(step.text, "pragma explain")
-                && self.is_plain(step);
-            if !(can_repeat && self.restore_values(step.text, &mut result).await) {
+                && !begins_with(statement.text, "pragma explain")
+                && self.is_plain(statement);
+            if !(can_repeat && self.restore_values(statement.text, &mut result).await) {
                 answer.warnings.extend(stored::doubtful_columns(&result).into_iter().map(|column| {
                     let (number, name) = (index + 1, &result["columns"][column]);
                     format!("statement {number}: rqlite has converted the values of {name}, so the stored ones may differ. quote() returns those")
                 }));
             }
-            answer.warnings.extend(missing_rows(step, &result));
+            answer.warnings.extend(missing_rows(statement, &result));
             answer.results.push(StatementResult {
                 columns: items(&result["columns"]).map(|name| name.as_str().unwrap_or_default().to_owned()).collect(),
                 rows: items(&result["values"]).map(|row| items(row).cloned().collect()).collect(),

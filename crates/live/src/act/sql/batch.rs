@@ -5,58 +5,58 @@ use std::ops::Range;
 use rqchart_core::sql::{begins_with, tokens};
 
 use super::flags::FOREIGN_KEYS;
-use super::step::{Kind, SqlInput, Step};
+use super::statement::{Kind, SqlInput, Statement};
 use crate::error::Result;
 
-/// The steps of one request.
+/// The statements of one request.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Batch {
-    pub(super) steps: Range<usize>,
+    pub(super) statements: Range<usize>,
     /// Whether there are several, and an error undoes them all.
     pub(super) is_atomic: bool,
 }
 
-pub(super) fn group(steps: &[Step<'_>], input: SqlInput) -> Result<Vec<Batch>> {
+pub(super) fn group(statements: &[Statement<'_>], input: SqlInput) -> Result<Vec<Batch>> {
     let (mut batches, mut at, mut has_set_keys) = (Vec::new(), 0, false);
-    while let Some(first) = steps.get(at) {
-        let rest = &steps[at..];
+    while let Some(first) = statements.get(at) {
+        let rest = &statements[at..];
         has_set_keys |= input != SqlInput::Command && matches!(first.kind, Kind::Set(FOREIGN_KEYS, _));
         let alone = if has_set_keys { "pragma vacuum" } else { "pragma vacuum with" };
         let length = match first.kind {
-            _ if input == SqlInput::Command && only_ends_transaction(steps) => 1,
+            _ if input == SqlInput::Command && only_ends_transaction(statements) => 1,
             Kind::Begin | Kind::Commit | Kind::Rollback | Kind::Savepoint => checked_transaction(rest, input)?,
             _ if matches!(input, SqlInput::Lines | SqlInput::Terminal) => 1,
             _ => rest.iter().take_while(|it| it.kind == Kind::Write && !begins_with(it.text, alone)).count().max(1),
         };
         // An error skips the rest of its line, which may have the COMMIT.
         let is_atomic = rest[..length].windows(2).any(|pair| input != SqlInput::Lines || pair[0].line == pair[1].line);
-        batches.push(Batch { steps: at..at + length, is_atomic });
+        batches.push(Batch { statements: at..at + length, is_atomic });
         at += length;
     }
     Ok(batches)
 }
 
 /// Whether an input is a single COMMIT or ROLLBACK. With that, a person ends a transaction that another client has left open.
-pub(super) fn only_ends_transaction(steps: &[Step<'_>]) -> bool {
-    matches!(steps, [Step { kind: Kind::Commit | Kind::Rollback, .. }])
+pub(super) fn only_ends_transaction(statements: &[Statement<'_>]) -> bool {
+    matches!(statements, [Statement { kind: Kind::Commit | Kind::Rollback, .. }])
 }
 
 /// Whether a transaction has begun, and not ended.
-pub(super) fn has_open_transaction(mut steps: &[Step<'_>]) -> bool {
-    while let Some(start) = steps.iter().position(begins_transaction) {
-        let Some(length) = transaction_length(&steps[start..]) else { return true };
-        steps = &steps[start + length..];
+pub(super) fn has_open_transaction(mut statements: &[Statement<'_>]) -> bool {
+    while let Some(start) = statements.iter().position(begins_transaction) {
+        let Some(length) = transaction_length(&statements[start..]) else { return true };
+        statements = &statements[start + length..];
     }
     false
 }
 
-fn begins_transaction(step: &Step<'_>) -> bool {
-    step.kind == Kind::Begin || begins_with(step.text, "savepoint")
+fn begins_transaction(statement: &Statement<'_>) -> bool {
+    statement.kind == Kind::Begin || begins_with(statement.text, "savepoint")
 }
 
-/// Returns the length of the transaction that the first step begins, if the input may have it.
-fn checked_transaction(steps: &[Step<'_>], input: SqlInput) -> Result<usize> {
-    let first = &steps[0];
+/// Returns the length of the transaction that the first statement begins, if the input may have it.
+fn checked_transaction(statements: &[Statement<'_>], input: SqlInput) -> Result<usize> {
+    let first = &statements[0];
     if input == SqlInput::Command {
         let reason = "leave out BEGIN, COMMIT and savepoints: consecutive writes already run in one transaction";
         return Err(first.refuse(reason).and("Or run the SQL with rqchart shell -f, which takes them"));
@@ -64,28 +64,30 @@ fn checked_transaction(steps: &[Step<'_>], input: SqlInput) -> Result<usize> {
     if !begins_transaction(first) {
         return if input.is_console() { Ok(1) } else { Err(first.refuse("it needs a BEGIN before it")) };
     }
-    match transaction_length(steps).filter(|length| steps[1..*length].iter().all(|it| it.kind != Kind::Begin)) {
+    match transaction_length(statements).filter(|length| statements[1..*length].iter().all(|it| it.kind != Kind::Begin))
+    {
         None => Err(first.refuse("it begins a transaction that has no COMMIT. Is the input cut off?")),
         // That is how sqlite3 ends the dump of a damaged database.
-        Some(length) if input == SqlInput::Script && steps[length - 1].kind == Kind::Rollback => {
+        Some(length) if input == SqlInput::Script && statements[length - 1].kind == Kind::Rollback => {
             Err(first.refuse("it begins a transaction that ends with ROLLBACK. Remove it, or write COMMIT"))
         }
         Some(length) => Ok(length),
     }
 }
 
-fn transaction_length(steps: &[Step<'_>]) -> Option<usize> {
+fn transaction_length(statements: &[Statement<'_>]) -> Option<usize> {
     let mut savepoints = Vec::new();
-    let last = steps.iter().position(|step| {
-        if step.kind == Kind::Savepoint {
-            let name = tokens(step.text).last().unwrap_or_default().name().to_ascii_lowercase();
-            if begins_with(step.text, "savepoint") {
+    let last = statements.iter().position(|statement| {
+        if statement.kind == Kind::Savepoint {
+            let name = tokens(statement.text).last().unwrap_or_default().name().to_ascii_lowercase();
+            if begins_with(statement.text, "savepoint") {
                 savepoints.push(name);
             } else if let Some(index) = savepoints.iter().rposition(|other| *other == name) {
-                savepoints.truncate(index + usize::from(begins_with(step.text, "rollback")));
+                savepoints.truncate(index + usize::from(begins_with(statement.text, "rollback")));
             }
         }
-        matches!(step.kind, Kind::Commit | Kind::Rollback) || steps[0].kind != Kind::Begin && savepoints.is_empty()
+        matches!(statement.kind, Kind::Commit | Kind::Rollback)
+            || statements[0].kind != Kind::Begin && savepoints.is_empty()
     });
     Some(last? + 1)
 }
@@ -95,7 +97,7 @@ mod tests {
     use super::*;
 
     fn lengths(sql: &str, input: SqlInput) -> Result<Vec<usize>> {
-        Ok(group(&input.steps(sql), input)?.iter().map(|batch| batch.steps.len()).collect())
+        Ok(group(&input.statements(sql), input)?.iter().map(|batch| batch.statements.len()).collect())
     }
 
     #[test]

@@ -9,7 +9,7 @@ use super::endpoint::{PodTask, SqlEndpoint};
 use super::piped::{PipedInput, is_known_command};
 use super::request::missing_rows;
 use super::session::{SqlPlan, SqlSession};
-use super::step::{EXITS, Kind, SqlInput, is_dot_command, is_one_of};
+use super::statement::{EXITS, Kind, SqlInput, is_dot_command, is_one_of};
 use super::table;
 use crate::error::{Error, ErrorKind, Result};
 
@@ -56,7 +56,7 @@ impl SqlInput {
     }
 
     pub fn has_open_transaction(self, sql: &str) -> bool {
-        has_open_transaction(&self.steps(sql))
+        has_open_transaction(&self.statements(sql))
     }
 }
 
@@ -108,8 +108,8 @@ impl<E: SqlEndpoint> SqlConsole<E> {
         }
         let mut failed_line = 0;
         for batch in &plan.batches {
-            let steps = &plan.steps[batch.steps.clone()];
-            let (first, last) = (steps[0].line, steps[steps.len() - 1].line);
+            let statements = &plan.statements[batch.statements.clone()];
+            let (first, last) = (statements[0].line, statements[statements.len() - 1].line);
             if self.has_bailed() {
                 break;
             }
@@ -128,31 +128,33 @@ impl<E: SqlEndpoint> SqlConsole<E> {
                 }
             };
             // A transaction that can't begin is undone, too.
-            let undoes_all = |index: &usize| batch.is_atomic || *index == 0 && steps.len() > 1;
+            let undoes_all = |index: &usize| batch.is_atomic || *index == 0 && statements.len() > 1;
             if let Some(index) = results.iter().position(|it| it["error"].is_string()).filter(undoes_all) {
                 self.print_result(&results[index], screen).await?;
                 let lines = if first < last { format!(": lines {first} to {last}") } else { String::new() };
-                screen
-                    .warn(&format!("line {} has failed, so its whole transaction is undone{lines}", steps[index].line));
+                screen.warn(&format!(
+                    "line {} has failed, so its whole transaction is undone{lines}",
+                    statements[index].line
+                ));
                 self.failed_statements += 1;
                 failed_line = last;
                 continue;
             }
-            for (step, result) in steps.iter().zip(&results) {
-                if step.kind == Kind::DotCommand {
-                    if let Err(error) = Box::pin(self.command(step.text, screen, is_nested)).await {
+            for (statement, result) in statements.iter().zip(&results) {
+                if statement.kind == Kind::DotCommand {
+                    if let Err(error) = Box::pin(self.command(statement.text, screen, is_nested)).await {
                         print_error(error, screen)?;
                         self.failed_commands += 1;
                     }
                     continue;
                 }
                 self.print_result(result, screen).await?;
-                if let Some(warning) = missing_rows(step, result) {
+                if let Some(warning) = missing_rows(statement, result) {
                     screen.warn(&warning);
                 }
                 if result["error"].is_string() {
                     self.failed_statements += 1;
-                    failed_line = step.line;
+                    failed_line = statement.line;
                 }
             }
         }

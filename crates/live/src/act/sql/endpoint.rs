@@ -6,7 +6,7 @@ use std::time::Duration;
 use rqchart_core::topology::HTTP_PORT;
 use serde_json::Value;
 
-use super::step::SqlInput;
+use super::statement::SqlInput;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{IdleConnection, Node, NodeState};
 use crate::error::{Error, Result};

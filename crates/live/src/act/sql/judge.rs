@@ -8,7 +8,7 @@ use super::batch::only_ends_transaction;
 use super::mirror::{Mirror, Reach, copies_rows};
 use super::pin::{self, Edit};
 use super::repetition::{self, Repetition};
-use super::step::{Kind, Step};
+use super::statement::{Kind, Statement};
 use crate::error::Result;
 
 const OPEN_TRANSACTION: &str = "another client has left a transaction open. A single write joins it: no read sees that write before a \
@@ -16,14 +16,14 @@ const OPEN_TRANSACTION: &str = "another client has left a transaction open. A si
 
 #[derive(Debug, Default)]
 pub(super) struct Judgement {
-    /// The edits of each step.
+    /// The edits of each statement.
     pub(super) edits: Vec<Vec<Edit>>,
     pub(super) warnings: Vec<String>,
     /// Whether a warning says that the result may not be that of SQLite.
     pub(super) is_doubtful: bool,
 }
 
-/// What is known about the cluster that runs the steps.
+/// What is known about the cluster that runs the statements.
 #[derive(Debug, Default)]
 pub(super) struct Facts {
     /// The definitions of its schema.
@@ -53,27 +53,27 @@ struct VolatileParts {
     views: Vec<String>,
 }
 
-pub(super) fn judge(steps: &[Step<'_>], facts: &Facts) -> Result<Judgement> {
+pub(super) fn judge(statements: &[Statement<'_>], facts: &Facts) -> Result<Judgement> {
     let mirror = Mirror::new(&facts.definitions)?;
     facts.flags.iter().for_each(|flag| mirror.turn_on(flag));
     let mut judge = Judge { mirror, volatile_parts: None, hazards: Vec::new(), doubts: BTreeMap::new() };
     let (mut edits, mut warnings) = (Vec::new(), Vec::new());
-    if let Some(first) = first_change(steps).filter(|_| facts.has_open_transaction) {
+    if let Some(first) = first_change(statements).filter(|_| facts.has_open_transaction) {
         judge.doubt(first, OPEN_TRANSACTION);
     }
-    for step in steps {
-        if let Kind::Set(flag, true) = step.kind {
+    for statement in statements {
+        if let Kind::Set(flag, true) = statement.kind {
             judge.mirror.turn_on(flag);
         }
-        edits.push(if step.kind == Kind::Write { judge.write(step)? } else { Vec::new() });
-        if let Some(risk) = sql::too_deep(step.text).filter(|_| !facts.has_large_stacks) {
+        edits.push(if statement.kind == Kind::Write { judge.write(statement)? } else { Vec::new() });
+        if let Some(risk) = sql::too_deep(statement.text).filter(|_| !facts.has_large_stacks) {
             judge.doubt(
-                step,
+                statement,
                 &format!("{risk}. Write rows with VALUES, use fewer terms, or see rqchart explain stack-overflow"),
             );
         }
-        if let Some(Pragma { name, .. }) = Pragma::parse(step.text).filter(|_| step.kind == Kind::Skipped) {
-            warnings.push(format!("line {}: PRAGMA {name} is skipped, because rqlite sets up the file and its connections itself. Remove it", step.line));
+        if let Some(Pragma { name, .. }) = Pragma::parse(statement.text).filter(|_| statement.kind == Kind::Skipped) {
+            warnings.push(format!("line {}: PRAGMA {name} is skipped, because rqlite sets up the file and its connections itself. Remove it", statement.line));
         }
     }
     for source in [Volatile::Random, Volatile::Time] {
@@ -93,27 +93,27 @@ pub(super) fn judge(steps: &[Step<'_>], facts: &Facts) -> Result<Judgement> {
     Ok(Judgement { edits, warnings, is_doubtful: !judge.doubts.is_empty() })
 }
 
-/// Returns the first step that would join or end another client's transaction. To end it is the purpose of a single COMMIT or ROLLBACK.
-pub(super) fn first_change<'a>(steps: &'a [Step<'a>]) -> Option<&'a Step<'a>> {
-    let changes = |step: &&Step<'_>| {
-        matches!(step.kind, Kind::Write | Kind::Begin | Kind::Commit | Kind::Rollback | Kind::Savepoint)
+/// Returns the first statement that would join or end another client's transaction. To end it is the purpose of a single COMMIT or ROLLBACK.
+pub(super) fn first_change<'a>(statements: &'a [Statement<'a>]) -> Option<&'a Statement<'a>> {
+    let changes = |statement: &&Statement<'_>| {
+        matches!(statement.kind, Kind::Write | Kind::Begin | Kind::Commit | Kind::Rollback | Kind::Savepoint)
     };
-    steps.iter().find(changes).filter(|_| !only_ends_transaction(steps))
+    statements.iter().find(changes).filter(|_| !only_ends_transaction(statements))
 }
 
 impl Judge {
-    fn write(&mut self, step: &Step<'_>) -> Result<Vec<Edit>> {
-        let tokens: Vec<_> = sql::tokens(step.text).collect();
+    fn write(&mut self, statement: &Statement<'_>) -> Result<Vec<Edit>> {
+        let tokens: Vec<_> = sql::tokens(statement.text).collect();
         let writes_rows = sql::written_table(&tokens).is_some() || copies_rows(&tokens);
         if writes_rows {
-            self.check_reach(step, &tokens);
+            self.check_reach(statement, &tokens);
         }
         if sql::written_table(&tokens).is_none() {
-            self.mirror.follow(step.text);
+            self.mirror.follow(statement.text);
             self.volatile_parts = None;
         }
         if !writes_rows {
-            self.add_hazards(step, sql::hazards(step.text));
+            self.add_hazards(statement, sql::hazards(statement.text));
             return Ok(Vec::new());
         }
         // What RETURNING computes isn't stored.
@@ -122,54 +122,54 @@ impl Judge {
             let repetitions = repetition::of_tokens(&tokens, &self.mirror);
             match calls.iter().filter(|call| call.form == Form::Random).map(|call| repetitions[call.first]).max() {
                 Some(Repetition::ChoosesRows) => {
-                    return Err(step.refuse("it chooses rows at random, and each node would choose others. SELECT their keys first, and name them in the statement"));
+                    return Err(statement.refuse("it chooses rows at random, and each node would choose others. SELECT their keys first, and name them in the statement"));
                 }
-                Some(Repetition::EachRow) => self.doubt(step, "all rows of the statement get the same random value. If it has several, write one statement for each row, with its key in WHERE or with VALUES"),
+                Some(Repetition::EachRow) => self.doubt(statement, "all rows of the statement get the same random value. If it has several, write one statement for each row, with its key in WHERE or with VALUES"),
                 _ => {}
             }
         }
-        pin::edits(step.text, &tokens, &calls).ok_or_else(|| {
-            step.refuse(
+        pin::edits(statement.text, &tokens, &calls).ok_or_else(|| {
+            statement.refuse(
                 "the length of randomblob() isn't a constant, so each node would draw its own bytes. Write a number",
             )
         })
     }
 
-    fn doubt(&mut self, step: &Step<'_>, text: &str) {
-        self.doubts.entry(text.to_owned()).or_default().insert(step.line);
+    fn doubt(&mut self, statement: &Statement<'_>, text: &str) {
+        self.doubts.entry(text.to_owned()).or_default().insert(statement.line);
     }
 
-    fn add_hazards(&mut self, step: &Step<'_>, hazards: Vec<Hazard>) {
+    fn add_hazards(&mut self, statement: &Statement<'_>, hazards: Vec<Hazard>) {
         for hazard in hazards {
             if self.hazards.iter().all(|(known, _)| *known != hazard) {
-                self.hazards.push((hazard, step.line));
+                self.hazards.push((hazard, statement.line));
             }
         }
     }
 
     /// Finds the random defaults and triggers that a write uses, and the views with the time or chance.
-    fn check_reach(&mut self, step: &Step<'_>, tokens: &[Token<'_>]) {
+    fn check_reach(&mut self, statement: &Statement<'_>, tokens: &[Token<'_>]) {
         let mirror = &self.mirror;
         let parts = self.volatile_parts.get_or_insert_with(|| VolatileParts::new(&mirror.doubtful_definitions()));
         if parts.hazards.is_empty() && parts.views.is_empty() {
             return;
         }
-        let Reach { programs, inserts } = mirror.reach(step.text, tokens);
+        let Reach { programs, inserts } = mirror.reach(statement.text, tokens);
         let is_reached = |name: &String| programs.iter().any(|other| other.eq_ignore_ascii_case(name));
         let uses_default = |hazard: &Hazard| {
             inserts.iter().filter(|(table, _)| table.eq_ignore_ascii_case(&hazard.table)).any(|(_, trigger)| {
                 let trigger = trigger.as_deref().and_then(|name| mirror.trigger(name));
-                omits_column(trigger.as_deref().unwrap_or(step.text), hazard)
+                omits_column(trigger.as_deref().unwrap_or(statement.text), hazard)
             })
         };
         let used = parts.hazards.iter().filter(|it| it.trigger.as_ref().map_or_else(|| uses_default(it), is_reached));
         let (used, view) = (used.cloned().collect(), parts.views.iter().find(|view| is_reached(view)).cloned());
-        self.add_hazards(step, used);
+        self.add_hazards(statement, used);
         if let Some(view) = view {
             let text = format!(
                 "the view {view} uses the time or random values, so each node may write other rows. Write its query into the statement"
             );
-            self.doubt(step, &text);
+            self.doubt(statement, &text);
         }
     }
 }
@@ -202,7 +202,7 @@ fn omits_column(text: &str, default: &Hazard) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::step::SqlInput;
+    use super::super::statement::SqlInput;
     use super::*;
 
     fn judged(sql: &str) -> Result<Judgement> {
@@ -221,7 +221,7 @@ mod tests {
             "CREATE TRIGGER leave AFTER DELETE ON pet BEGIN DELETE FROM card; END",
         ];
         judge(
-            &SqlInput::Script.steps(sql),
+            &SqlInput::Script.statements(sql),
             &Facts { definitions: schema.map(str::to_owned).into(), ..Facts::default() },
         )
     }
@@ -278,7 +278,7 @@ mod tests {
             ("SELECT 1", open(), false),
             ("ROLLBACK", open(), false),
         ] {
-            assert_eq!(judge(&SqlInput::Lines.steps(sql), &facts).unwrap().is_doubtful, expected, "{sql}");
+            assert_eq!(judge(&SqlInput::Lines.statements(sql), &facts).unwrap().is_doubtful, expected, "{sql}");
         }
     }
 

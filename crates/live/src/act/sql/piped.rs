@@ -5,7 +5,7 @@
 use rqchart_core::sql::{statements, tokens};
 use tokio::io::{AsyncBufReadExt as _, AsyncRead, BufReader};
 
-use super::step::{EXITS, is_dot_command, is_one_of};
+use super::statement::{EXITS, is_dot_command, is_one_of};
 use super::syntax::is_valid;
 use crate::error::{Error, Result};
 

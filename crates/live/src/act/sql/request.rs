@@ -7,7 +7,7 @@ use rqchart_core::sql::{begins_with, tokens};
 use serde_json::{Value, json};
 
 use super::flags::{self, FOREIGN_KEYS, Flags};
-use super::step::{Kind, SqlInput, Step};
+use super::statement::{Kind, SqlInput, Statement};
 use crate::error::{Error, Result};
 
 pub(super) const EXECUTE: &str = "/db/execute";
@@ -26,12 +26,12 @@ const ENDED: &str = "no such savepoint: rqchart";
 
 /// What the result of a text is good for.
 #[derive(Debug, Clone, Copy)]
-enum Role {
-    /// It is the result of the step with this index.
+enum ResultUse {
+    /// It is the result of the statement with this index.
     Result(usize),
-    /// It has the rows of that step.
+    /// It has the rows of that statement.
     Rows(usize),
-    /// Its error is an error of that step.
+    /// Its error is an error of that statement.
     Check(usize),
     Ignored,
 }
@@ -43,13 +43,13 @@ pub(super) struct Request {
     pub(super) texts: Vec<String>,
     /// Whether it is one statement as it is, which a user who may only read can send to [`QUERY`].
     pub(super) is_plain: bool,
-    roles: Vec<Role>,
-    steps: usize,
+    roles: Vec<ResultUse>,
+    statements: usize,
 }
 
 /// What a request is made of.
 pub(super) struct Parts<'a> {
-    pub(super) steps: &'a [Step<'a>],
+    pub(super) statements: &'a [Statement<'a>],
     pub(super) is_atomic: bool,
     pub(super) input: SqlInput,
     pub(super) flags: &'a Flags,
@@ -57,8 +57,8 @@ pub(super) struct Parts<'a> {
     pub(super) is_plain: bool,
 }
 
-pub(super) fn has_returning(step: &Step<'_>) -> bool {
-    step.kind == Kind::Write && tokens(step.text).any(|token| token.text.eq_ignore_ascii_case("returning"))
+pub(super) fn has_returning(statement: &Statement<'_>) -> bool {
+    statement.kind == Kind::Write && tokens(statement.text).any(|token| token.text.eq_ignore_ascii_case("returning"))
 }
 
 pub(super) fn reads_last_write(text: &str) -> bool {
@@ -67,17 +67,17 @@ pub(super) fn reads_last_write(text: &str) -> bool {
 
 impl Parts<'_> {
     /// In a transaction, each node runs a query and keeps its rows in memory. So a script gets only those of pragmas.
-    fn shows_query(&self, step: &Step<'_>) -> bool {
-        let is_pragma = || tokens(step.text).any(|token| token.is("pragma pragma_foreign_key_check"));
-        step.kind == Kind::Query && (!self.is_atomic || self.input.is_console() || is_pragma())
+    fn shows_query(&self, statement: &Statement<'_>) -> bool {
+        let is_pragma = || tokens(statement.text).any(|token| token.is("pragma pragma_foreign_key_check"));
+        statement.kind == Kind::Query && (!self.is_atomic || self.input.is_console() || is_pragma())
     }
 
-    /// Returns the SQL of each step that is sent, with its index.
+    /// Returns the SQL of each statement that is sent, with its index.
     fn statements(&self, texts: Vec<String>) -> impl Iterator<Item = (usize, String)> {
-        texts.into_iter().enumerate().filter_map(|(index, text)| match self.steps[index].kind {
+        texts.into_iter().enumerate().filter_map(|(index, text)| match self.statements[index].kind {
             // In a transaction, SQLite ignores PRAGMA foreign_keys.
             Kind::Skipped | Kind::DotCommand | Kind::Set(FOREIGN_KEYS, _) => None,
-            Kind::Begin | Kind::Commit | Kind::Rollback if self.steps.len() > 1 => None,
+            Kind::Begin | Kind::Commit | Kind::Rollback if self.statements.len() > 1 => None,
             Kind::Set(flag, is_on) => Some((index, flags::set(flag, is_on))),
             _ => Some((index, text)),
         })
@@ -85,24 +85,30 @@ impl Parts<'_> {
 }
 
 impl Request {
-    /// `texts` are those of the steps, with their edits.
+    /// `texts` are those of the statements, with their edits.
     pub(super) fn new(parts: &Parts<'_>, texts: Vec<String>) -> Self {
-        let Parts { steps, flags, is_plain, .. } = *parts;
-        let path = if is_plain || steps.iter().any(|step| parts.shows_query(step)) { UNIFIED } else { EXECUTE };
-        let needs_parser = steps.iter().any(|step| has_returning(step) || begins_with(step.text, "explain"));
+        let Parts { statements, flags, is_plain, .. } = *parts;
+        let path =
+            if is_plain || statements.iter().any(|statement| parts.shows_query(statement)) { UNIFIED } else { EXECUTE };
+        let needs_parser =
+            statements.iter().any(|statement| has_returning(statement) || begins_with(statement.text, "explain"));
         let parameters = format!("norwtime&norwrandom{}", if needs_parser { "" } else { "&noparse" });
-        let mut request = Self { path, parameters, texts: Vec::new(), is_plain, roles: Vec::new(), steps: steps.len() };
+        let mut request =
+            Self { path, parameters, texts: Vec::new(), is_plain, roles: Vec::new(), statements: statements.len() };
         let mut touched = flags.changed.clone();
-        touched
-            .extend(steps.iter().filter_map(|step| if let Kind::Set(flag, _) = step.kind { Some(flag) } else { None }));
-        let commits = steps[steps.len() - 1].kind != Kind::Rollback;
+        touched.extend(
+            statements
+                .iter()
+                .filter_map(|statement| if let Kind::Set(flag, _) = statement.kind { Some(flag) } else { None }),
+        );
+        let commits = statements[statements.len() - 1].kind != Kind::Rollback;
         if is_plain || parts.is_atomic && commits && touched.is_empty() && path == EXECUTE {
             if parts.is_atomic {
                 request.parameters.push_str("&transaction");
-            } else if steps[0].kind == Kind::Query {
-                request.push(LOAD_SCHEMA.to_owned(), Role::Ignored);
+            } else if statements[0].kind == Kind::Query {
+                request.push(LOAD_SCHEMA.to_owned(), ResultUse::Ignored);
             }
-            parts.statements(texts).for_each(|(index, text)| request.push(text, Role::Result(index)));
+            parts.statements(texts).for_each(|(index, text)| request.push(text, ResultUse::Result(index)));
             return request;
         }
         let set: String = flags.changed.iter().map(|it| flags::set(it, !flags.is_on_in_release(it)) + "; ").collect();
@@ -112,77 +118,77 @@ impl Request {
             request.add_list(parts, texts, &set, commits);
         }
         for flag in touched {
-            request.write(&flags::set(flag, flags.is_on_in_release(flag)), Role::Ignored);
+            request.write(&flags::set(flag, flags.is_on_in_release(flag)), ResultUse::Ignored);
         }
         request
     }
 
     /// Adds one statement, or a transaction that goes on after an error.
     fn add_list(&mut self, parts: &Parts<'_>, texts: Vec<String>, set: &str, commits: bool) {
-        let is_transaction = self.steps > 1;
+        let is_transaction = self.statements > 1;
         if is_transaction {
             // BEGIN fails if another client has left a transaction open. The savepoint `rqchart` exists only in this one.
-            self.write(&format!("{set}BEGIN; SAVEPOINT rqchart"), Role::Check(0));
-            self.write("SAVEPOINT rqchart_all", Role::Ignored);
+            self.write(&format!("{set}BEGIN; SAVEPOINT rqchart"), ResultUse::Check(0));
+            self.write("SAVEPOINT rqchart_all", ResultUse::Ignored);
         } else {
-            self.write(&format!("{set}SELECT 1"), Role::Check(0));
+            self.write(&format!("{set}SELECT 1"), ResultUse::Check(0));
         }
         for (index, text) in parts.statements(texts) {
-            match parts.steps[index].kind {
-                Kind::Query => self.push(text, Role::Result(index)),
-                Kind::Write if !begins_with(&text, "pragma") => self.push(text, Role::Result(index)),
-                _ => self.write(&text, Role::Result(index)),
+            match parts.statements[index].kind {
+                Kind::Query => self.push(text, ResultUse::Result(index)),
+                Kind::Write if !begins_with(&text, "pragma") => self.push(text, ResultUse::Result(index)),
+                _ => self.write(&text, ResultUse::Result(index)),
             }
         }
         if is_transaction {
             let end = if commits { "COMMIT" } else { "ROLLBACK" };
-            self.write(&format!("RELEASE rqchart; SAVEPOINT rqchart; {end}"), Role::Check(self.steps - 1));
+            self.write(&format!("RELEASE rqchart; SAVEPOINT rqchart; {end}"), ResultUse::Check(self.statements - 1));
             // A COMMIT that fails leaves its transaction open.
-            self.write("RELEASE rqchart; ROLLBACK", Role::Ignored);
+            self.write("RELEASE rqchart; ROLLBACK", ResultUse::Ignored);
             // In another client's transaction, only the statements of this request are undone.
-            self.write("ROLLBACK TO rqchart_all; RELEASE rqchart_all", Role::Ignored);
+            self.write("ROLLBACK TO rqchart_all; RELEASE rqchart_all", ResultUse::Ignored);
         }
     }
 
     /// Adds a transaction in which each statement runs only if the one before has succeeded.
     fn add_chain(&mut self, parts: &Parts<'_>, texts: Vec<String>, set: &str, commits: bool) {
         // BEGIN fails if another client has left a transaction open. The end must not undo that one, so this one has a name.
-        self.write(&format!("BEGIN; COMMIT; {set}SAVEPOINT rqchart_all; SAVEPOINT rqchart"), Role::Check(0));
+        self.write(&format!("BEGIN; COMMIT; {set}SAVEPOINT rqchart_all; SAVEPOINT rqchart"), ResultUse::Check(0));
         for (index, text) in parts.statements(texts) {
             // Only a text with one statement returns rows. So a write runs once for them, and is undone.
-            if parts.shows_query(&parts.steps[index]) {
-                self.push(text.clone(), Role::Rows(index));
-            } else if has_returning(&parts.steps[index]) && !reads_last_write(&text) {
-                self.write("SAVEPOINT rqchart_rows", Role::Ignored);
-                self.push(text.clone(), Role::Rows(index));
-                self.write("ROLLBACK TO rqchart_rows; RELEASE rqchart_rows", Role::Ignored);
+            if parts.shows_query(&parts.statements[index]) {
+                self.push(text.clone(), ResultUse::Rows(index));
+            } else if has_returning(&parts.statements[index]) && !reads_last_write(&text) {
+                self.write("SAVEPOINT rqchart_rows", ResultUse::Ignored);
+                self.push(text.clone(), ResultUse::Rows(index));
+                self.write("ROLLBACK TO rqchart_rows; RELEASE rqchart_rows", ResultUse::Ignored);
             }
-            self.write(&format!("RELEASE rqchart; {text}; SAVEPOINT rqchart"), Role::Result(index));
+            self.write(&format!("RELEASE rqchart; {text}; SAVEPOINT rqchart"), ResultUse::Result(index));
         }
         if commits {
-            self.write("RELEASE rqchart; COMMIT", Role::Check(self.steps - 1));
+            self.write("RELEASE rqchart; COMMIT", ResultUse::Check(self.statements - 1));
         }
-        self.write("ROLLBACK TO rqchart_all; ROLLBACK", Role::Ignored);
+        self.write("ROLLBACK TO rqchart_all; ROLLBACK", ResultUse::Ignored);
     }
 
-    fn push(&mut self, text: String, role: Role) {
+    fn push(&mut self, text: String, role: ResultUse) {
         self.texts.push(text);
         self.roles.push(role);
     }
 
-    fn write(&mut self, text: &str, role: Role) {
+    fn write(&mut self, text: &str, role: ResultUse) {
         self.push([if self.path == UNIFIED { AS_WRITE } else { "" }, text].concat(), role);
     }
 
-    /// Returns the result of each step. `rows_error` says why the rows of a step that has succeeded are missing.
+    /// Returns the result of each statement. `rows_error` says why the rows of a statement that has succeeded are missing.
     pub(super) fn results(&self, mut response: Value) -> Result<Vec<Value>> {
-        let mut results = vec![json!({}); self.steps];
+        let mut results = vec![json!({}); self.statements];
         let answers = response.get_mut("results").and_then(Value::as_array_mut).map(std::mem::take).unwrap_or_default();
         let is_whole = answers.len() == self.texts.len() || answers.last().is_some_and(|it| it["error"].is_string());
         match response["error"].as_str() {
             None if is_whole => {}
             // A deferred constraint fails with rqlited's own COMMIT.
-            Some(error @ "FOREIGN KEY constraint failed") => results[self.steps - 1] = json!({ "error": error }),
+            Some(error @ "FOREIGN KEY constraint failed") => results[self.statements - 1] = json!({ "error": error }),
             Some(NESTED) => results[0] = json!({ "error": NESTED }),
             // Such as a lost leadership, after which another leader can still commit the statements.
             error => return Err(Error::failed(format!("rqlite answers: {}", error.unwrap_or("no result")))),
@@ -190,11 +196,15 @@ impl Request {
         for (answer, role) in answers.into_iter().zip(&self.roles) {
             let has_failed = answer["error"].is_string();
             match *role {
-                Role::Rows(index) if has_failed => results[index] = json!({ "rows_error": answer["error"] }),
-                Role::Result(index) | Role::Check(index) if has_failed && results[index]["error"].is_null() => {
+                ResultUse::Rows(index) if has_failed => results[index] = json!({ "rows_error": answer["error"] }),
+                ResultUse::Result(index) | ResultUse::Check(index)
+                    if has_failed && results[index]["error"].is_null() =>
+                {
                     results[index] = answer;
                 }
-                Role::Result(index) | Role::Rows(index) if results[index] == json!({}) => results[index] = answer,
+                ResultUse::Result(index) | ResultUse::Rows(index) if results[index] == json!({}) => {
+                    results[index] = answer
+                }
                 _ => {}
             }
         }
@@ -209,13 +219,13 @@ impl Request {
     }
 }
 
-/// Returns a warning if a step has succeeded, but its rows haven't arrived.
-pub(super) fn missing_rows(step: &Step<'_>, result: &Value) -> Option<String> {
-    let is_missing = result["error"].is_null() && result["columns"].is_null() && has_returning(step);
+/// Returns a warning if a statement has succeeded, but its rows haven't arrived.
+pub(super) fn missing_rows(statement: &Statement<'_>, result: &Value) -> Option<String> {
+    let is_missing = result["error"].is_null() && result["columns"].is_null() && has_returning(statement);
     let reason = result["rows_error"]
         .as_str()
         .or(is_missing.then_some("rqlite can't return them here. Read them with SELECT"))?;
-    Some(format!("line {}: the statement has run, but its rows are missing: {reason}", step.line))
+    Some(format!("line {}: the statement has run, but its rows are missing: {reason}", statement.line))
 }
 
 #[cfg(test)]
@@ -225,9 +235,9 @@ mod tests {
     #[test]
     fn only_a_result_for_each_statement_is_a_success() {
         let (input, flags) = (SqlInput::Command, &Flags::default());
-        let steps = &input.steps("DELETE FROM a; DELETE FROM b");
+        let statements = &input.statements("DELETE FROM a; DELETE FROM b");
         let request =
-            Request::new(&Parts { steps, is_atomic: true, input, flags, is_plain: false }, vec![String::new(); 2]);
+            Request::new(&Parts { statements, is_atomic: true, input, flags, is_plain: false }, vec![String::new(); 2]);
         for response in [json!({ "results": [{}] }), json!({ "error": "leadership lost" }), json!(null)] {
             assert!(request.results(response).is_err());
         }

@@ -11,7 +11,7 @@ use super::flags::{DEFER_FOREIGN_KEYS, FOREIGN_KEYS, Flags, OF_QUERIES};
 use super::judge::{Facts, Judgement, first_change, judge};
 use super::pin::{self, Edit};
 use super::request::{EXECUTE, Parts, QUERY, Request, reads_last_write};
-use super::step::{Kind, SqlInput, Step};
+use super::statement::{Kind, SqlInput, Statement};
 use crate::error::{Error, ErrorKind, Result};
 use crate::observe::schema;
 
@@ -25,7 +25,7 @@ const STATEMENT_BYTES: u64 = 200;
 #[derive(Debug)]
 pub struct SqlPlan<'a> {
     pub(super) input: SqlInput,
-    pub(super) steps: Vec<Step<'a>>,
+    pub(super) statements: Vec<Statement<'a>>,
     pub(super) batches: Vec<Batch>,
     judgement: Judgement,
 }
@@ -74,30 +74,30 @@ impl<E: SqlEndpoint> SqlSession<E> {
     /// # Errors
     /// If a statement can't be replicated, or a transaction has no end or is too large.
     pub async fn plan<'a>(&mut self, sql: &'a str, input: SqlInput) -> Result<SqlPlan<'a>> {
-        let steps = input.steps(sql);
-        if steps.is_empty() && !input.is_console() {
+        let statements = input.statements(sql);
+        if statements.is_empty() && !input.is_console() {
             return Err(Error::refused("there is no SQL statement"));
         }
-        steps
+        statements
             .iter()
             .try_for_each(|it| if let Kind::Refused(reason) = it.kind { Err(it.refuse(reason)) } else { Ok(()) })?;
-        let batches = batch::group(&steps, input)?;
-        batches.iter().try_for_each(|batch| self.check_size(&steps[batch.steps.clone()]))?;
-        let writes = steps.iter().any(|step| step.kind == Kind::Write);
+        let batches = batch::group(&statements, input)?;
+        batches.iter().try_for_each(|batch| self.check_size(&statements[batch.statements.clone()]))?;
+        let writes = statements.iter().any(|statement| statement.kind == Kind::Write);
         let definitions = if writes { self.query(schema::DEFINITIONS, "none").await? } else { Value::Null };
         let facts = Facts {
             definitions: schema::definitions(&definitions["values"]),
             flags: self.flags.turned_on().collect(),
             has_large_stacks: self.endpoint.has_large_stacks(),
-            has_open_transaction: first_change(&steps).is_some() && self.endpoint.has_open_transaction().await,
+            has_open_transaction: first_change(&statements).is_some() && self.endpoint.has_open_transaction().await,
         };
-        let mut judgement = judge(&steps, &facts)?;
-        for Batch { steps: range, .. } in &batches {
-            let warning = self.check_blobs(&steps[range.clone()], &judgement.edits[range.clone()])?;
+        let mut judgement = judge(&statements, &facts)?;
+        for Batch { statements: range, .. } in &batches {
+            let warning = self.check_blobs(&statements[range.clone()], &judgement.edits[range.clone()])?;
             judgement.is_doubtful |= warning.is_some();
             judgement.warnings.extend(warning);
         }
-        Ok(SqlPlan { input, steps, batches, judgement })
+        Ok(SqlPlan { input, statements, batches, judgement })
     }
 
     fn largest_request(&self) -> u64 {
@@ -105,10 +105,11 @@ impl<E: SqlEndpoint> SqlSession<E> {
     }
 
     /// Checks the size of a request with the random blobs that its edits write into it.
-    fn check_blobs(&self, steps: &[Step<'_>], edits: &[Vec<Edit>]) -> Result<Option<String>> {
+    fn check_blobs(&self, statements: &[Statement<'_>], edits: &[Vec<Edit>]) -> Result<Option<String>> {
         let blobs = edits.iter().flatten().map(Edit::blob_bytes).fold(0, u64::saturating_add);
         // A literal has two digits for each byte.
-        let (bytes, limit) = (blobs.saturating_mul(2).saturating_add(request_bytes(steps)), self.largest_request());
+        let (bytes, limit) =
+            (blobs.saturating_mul(2).saturating_add(request_bytes(statements)), self.largest_request());
         if bytes <= limit {
             return Ok(None);
         }
@@ -120,13 +121,13 @@ impl<E: SqlEndpoint> SqlSession<E> {
         );
         // The limit has a margin of a third: a statement of 100 MB has taken more than 1 GiB.
         if bytes > limit + limit / 2 && self.endpoint.memory_limit().is_some() {
-            return Err(steps[0].refuse(&reason));
+            return Err(statements[0].refuse(&reason));
         }
-        Ok(Some(format!("line {}: {reason}", steps[0].line)))
+        Ok(Some(format!("line {}: {reason}", statements[0].line)))
     }
 
-    fn check_size(&self, steps: &[Step<'_>]) -> Result<()> {
-        let (bytes, limit) = (request_bytes(steps), self.largest_request());
+    fn check_size(&self, statements: &[Statement<'_>]) -> Result<()> {
+        let (bytes, limit) = (request_bytes(statements), self.largest_request());
         if bytes <= limit {
             return Ok(());
         }
@@ -135,7 +136,7 @@ impl<E: SqlEndpoint> SqlSession<E> {
             "its transaction takes {size} MB, and the pods' memory allows {limit} MB. Split it with BEGIN and COMMIT"
         );
         let restore = self.endpoint.restore_command();
-        Err(steps[0]
+        Err(statements[0]
             .refuse(&reason)
             .and(&format!("Or replace ALL data by a dump: sqlite3 NEW.sqlite < FILE && {restore} --from NEW.sqlite")))
     }
@@ -148,40 +149,45 @@ impl<E: SqlEndpoint> SqlSession<E> {
         }
     }
 
-    /// Runs a batch, and returns the result of each step. After an error of the kind `Refused` or `Forbidden`, it hasn't run.
+    /// Runs a batch, and returns the result of each statement. After an error of the kind `Refused` or `Forbidden`, it hasn't run.
     pub(super) async fn run(&mut self, plan: &SqlPlan<'_>, batch: &Batch) -> Result<Vec<Value>> {
-        let (steps, edits) = (&plan.steps[batch.steps.clone()], &plan.judgement.edits[batch.steps.clone()]);
-        if let [Step { kind: kind @ (Kind::Set(..) | Kind::Skipped | Kind::DotCommand), .. }] = steps {
+        let (statements, edits) =
+            (&plan.statements[batch.statements.clone()], &plan.judgement.edits[batch.statements.clone()]);
+        if let [Statement { kind: kind @ (Kind::Set(..) | Kind::Skipped | Kind::DotCommand), .. }] = statements {
             if let Kind::Set(flag, is_on) = *kind {
                 self.flags.change(flag, is_on);
             }
             return Ok(vec![json!({})]);
         }
-        if begins_with(steps[0].text, "vacuum") {
+        if begins_with(statements[0].text, "vacuum") {
             self.endpoint.check_room_for_vacuum().await?;
         }
         let now = if edits.iter().flatten().any(Edit::needs_time) { self.now().await? } else { String::new() };
-        let texts =
-            steps.iter().zip(edits).map(|(step, edits)| pin::apply(step.text, edits, &now)).collect::<Result<_>>()?;
+        let texts = statements
+            .iter()
+            .zip(edits)
+            .map(|(statement, edits)| pin::apply(statement.text, edits, &now))
+            .collect::<Result<_>>()?;
         let parts = Parts {
-            steps,
+            statements,
             is_atomic: batch.is_atomic,
             input: plan.input,
             flags: &self.flags,
-            is_plain: steps.len() == 1 && self.is_plain(&steps[0]),
+            is_plain: statements.len() == 1 && self.is_plain(&statements[0]),
         };
         let request = Request::new(&parts, texts);
         let mut results = request.results(self.send(&request).await?)?;
-        for (step, result) in steps.iter().zip(&mut results).filter(|(_, result)| result["error"].is_null()) {
-            match step.kind {
+        for (statement, result) in statements.iter().zip(&mut results).filter(|(_, result)| result["error"].is_null()) {
+            match statement.kind {
                 Kind::Set(flag, is_on) if flag != FOREIGN_KEYS => self.flags.change(flag, is_on),
-                Kind::Write => self.cleanup.extend(drop_if_temporary(step.text)),
+                Kind::Write => self.cleanup.extend(drop_if_temporary(statement.text)),
                 _ => {}
             }
-            self.has_written |= step.kind == Kind::Write;
+            self.has_written |= statement.kind == Kind::Write;
             // For other statements, rqlited repeats the number of the last write.
-            if let Some(count) =
-                result.get_mut("rows_affected").filter(|_| !begins_with(step.text, "insert replace update delete with"))
+            if let Some(count) = result
+                .get_mut("rows_affected")
+                .filter(|_| !begins_with(statement.text, "insert replace update delete with"))
             {
                 *count = 0.into();
             }
@@ -190,12 +196,14 @@ impl<E: SqlEndpoint> SqlSession<E> {
         Ok(results)
     }
 
-    /// Whether a step needs neither the flags nor help to reach the connection for writes.
-    pub(super) fn is_plain(&self, step: &Step<'_>) -> bool {
-        let matters = |flag: &&str| OF_QUERIES.contains(flag) || step.text.to_ascii_lowercase().contains(flag);
-        match step.kind {
-            Kind::Query => !(self.flags.changed.iter().any(matters) || self.has_written && reads_last_write(step.text)),
-            kind => kind == Kind::Write && self.flags.changed.is_empty() && !begins_with(step.text, "pragma"),
+    /// Whether a statement needs neither the flags nor help to reach the connection for writes.
+    pub(super) fn is_plain(&self, statement: &Statement<'_>) -> bool {
+        let matters = |flag: &&str| OF_QUERIES.contains(flag) || statement.text.to_ascii_lowercase().contains(flag);
+        match statement.kind {
+            Kind::Query => {
+                !(self.flags.changed.iter().any(matters) || self.has_written && reads_last_write(statement.text))
+            }
+            kind => kind == Kind::Write && self.flags.changed.is_empty() && !begins_with(statement.text, "pragma"),
         }
     }
 
@@ -234,8 +242,8 @@ impl<E: SqlEndpoint> SqlSession<E> {
     }
 }
 
-fn request_bytes(steps: &[Step<'_>]) -> u64 {
-    steps.iter().map(|step| step.text.len() as u64 + STATEMENT_BYTES).sum()
+fn request_bytes(statements: &[Statement<'_>]) -> u64 {
+    statements.iter().map(|statement| statement.text.len() as u64 + STATEMENT_BYTES).sum()
 }
 
 fn drop_if_temporary(statement: &str) -> Option<String> {

@@ -2,8 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use rqchart::Manifest;
 use rqchart::internal::views::{ContainerView, PodView, items};
 use serde_json::Value;
@@ -58,8 +56,7 @@ impl<'a> Mounted<'a> {
         let Some(path) = self.flag(flag) else { return Ok(None) };
         let (name, key) = self.source(flag).ok_or_else(|| Error::failed(format!("{path} comes from no Secret")))?;
         let secret = secrets.get(name).ok_or_else(|| Error::failed(format!("the Secret {name} doesn't exist")))?;
-        let content = secret.object["data"][key].as_str().and_then(|text| STANDARD.decode(text).ok());
-        content.map(Some).ok_or_else(|| Error::failed(format!("the Secret {name} has no key {key}")))
+        secret.data_entry(key).map(Some).ok_or_else(|| Error::failed(format!("the Secret {name} has no key {key}")))
     }
 }
 

@@ -104,7 +104,7 @@ fn the_rebuilds_come_to_an_end() {
         for round in 0.. {
             let (seen, copies) = cluster(&pattern, None);
             let diagnosis = diagnose(&seen, &copies);
-            let Step::Rebuild(pod) = diagnosis.step else { break };
+            let Remedy::Rebuild(pod) = diagnosis.remedy else { break };
             let (at, source) =
                 (pod[2..].parse::<usize>().unwrap(), letter(&pattern, diagnosis.source_without(pod).unwrap()));
             pattern.replace_range(at..=at, &source.to_string());
@@ -160,23 +160,23 @@ fn each_kind_of_damage_has_its_step() {
     ] {
         let (seen, copies) = cluster(pattern, None);
         let diagnosis = diagnose(&seen, &copies);
-        let step = match &diagnosis.step {
-            Step::Rebuild(pod) => format!("Rebuild {pod} from {}", diagnosis.check_deletion(pod).unwrap()),
-            Step::Wait(_) => "Wait".to_owned(),
-            step => format!("{step:?}"),
+        let remedy = match &diagnosis.remedy {
+            Remedy::Rebuild(pod) => format!("Rebuild {pod} from {}", diagnosis.check_deletion(pod).unwrap()),
+            Remedy::Wait(_) => "Wait".to_owned(),
+            remedy => format!("{remedy:?}"),
         };
-        assert_eq!(step, expected, "{pattern}");
+        assert_eq!(remedy, expected, "{pattern}");
     }
 }
 
 #[test]
 fn a_pod_is_not_rebuilt_twice_for_other_rows() {
     for (pattern, expected) in
-        [("IOI", Step::Decide(Choice::DiffersAgain)), ("IDI", Step::Rebuild("a-1")), ("III", Step::None)]
+        [("IOI", Remedy::Decide(Choice::DiffersAgain)), ("IDI", Remedy::Rebuild("a-1")), ("III", Remedy::None)]
     {
         let (mut seen, copies) = cluster(pattern, None);
         seen.sets[0].differs_again = Some("a-1".to_owned());
-        assert_eq!(diagnose(&seen, &copies).step, expected, "{pattern}");
+        assert_eq!(diagnose(&seen, &copies).remedy, expected, "{pattern}");
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! A choice that can cost rows is described, but never printed as a command to copy.
 
-use super::{Choice, Diagnosis, Origin, Step};
+use super::{Choice, Diagnosis, Origin, Remedy};
 use crate::error::Error;
 use crate::observe::integrity::Integrity;
 
@@ -49,30 +49,30 @@ impl Diagnosis<'_> {
             None => String::new(),
         };
         let saves = if best.is_empty() { String::new() } else { format!(" The next command only saves {best}.") };
-        Some(match &self.step {
-            Step::None => return None,
-            Step::Verify => {
+        Some(match &self.remedy {
+            Remedy::None => return None,
+            Remedy::Verify => {
                 "Each pod can check its own database, with its extensions. That needs a user with the permission query"
                     .to_owned()
             }
-            Step::Rebuild(pod) => format!(
+            Remedy::Rebuild(pod) => format!(
                 "The right rows are on {right}. The next command replaces the disk of {pod}, and then names any \
                  further step"
             ),
-            Step::Lead => {
+            Remedy::Lead => {
                 format!("The right rows are on {right}. The next command lets another voter lead, and deletes no disk")
             }
-            Step::Reload => format!(
+            Remedy::Reload => format!(
                 "No pod can be rebuilt from another, so the next commands save {best}, and load it. \
                  Rows that clients write between them are only in the file that the load saves first"
             ),
-            Step::Restore => "No copy is intact. The next command saves the damaged data, and loads a backup. \
+            Remedy::Restore => "No copy is intact. The next command saves the damaged data, and loads a backup. \
                               Newer rows are then only in the saved file"
                 .to_owned(),
-            Step::Wait(obstacle) => {
+            Remedy::Wait(obstacle) => {
                 format!("No repair is safe yet, because {obstacle}. Correct that, and ask again with --rows.{saves}")
             }
-            Step::Decide(Choice::FewerRows) => {
+            Remedy::Decide(Choice::FewerRows) => {
                 let way = match self.ranking.contested.first().filter(|pod| self.check_deletion(pod).is_ok()) {
                     Some(pod) => format!("use recover with --rebuild for {pod}"),
                     None => "restore that file".to_owned(),
@@ -82,21 +82,21 @@ impl Diagnosis<'_> {
                      If its rows are right, {way}. Otherwise restore a backup. Both save the damaged data first"
                 )
             }
-            Step::Decide(Choice::NoMajority) => format!(
+            Remedy::Decide(Choice::NoMajority) => format!(
                 "No majority of the voters agrees, so you must decide.{saves} If its rows are right, restore that file, \
                  which replaces those of the other pods: docs/repairs.md#damaged-data"
             ),
-            Step::Decide(Choice::DiffersAgain) => format!(
+            Remedy::Decide(Choice::DiffersAgain) => format!(
                 "A rebuild has given {} other rows again, so the majority may be wrong, and you must decide.{saves} \
                  Restore that file, or the one that the rebuild has saved: docs/repairs.md#damaged-data",
                 self.seen.sets[0].differs_again.as_deref().unwrap_or_default()
             ),
-            Step::Decide(Choice::StartOver) if best.is_empty() => {
+            Remedy::Decide(Choice::StartOver) if best.is_empty() => {
                 "No copy is intact, and only new disks for all pods repair this. The next command saves the damaged data, \
                  deletes all disks, and loads a backup"
                     .to_owned()
             }
-            Step::Decide(Choice::StartOver) => format!(
+            Remedy::Decide(Choice::StartOver) => format!(
                 "Only new disks for all pods repair this, so you must decide.{saves} \
                  To delete all disks, restore that file or a backup with --start-over: docs/repairs.md#damaged-data"
             ),
@@ -109,17 +109,17 @@ impl Diagnosis<'_> {
         let save = commands.rqchart("backup", &format!("--without-leader -o {RESCUED}"));
         let backup = if self.copies.has_scheduled_backup { "--from-copy latest" } else { "--from FILE" };
         let can_save = !self.origins().is_empty();
-        Some(match &self.step {
-            Step::None => return None,
-            Step::Verify => commands.rqchart("status", "--rows --user NAME"),
-            Step::Rebuild(pod) => commands.rebuild(pod),
-            Step::Lead => commands.rqchart("recover", ""),
-            Step::Reload => format!("{save} && {}", commands.restore_file(RESCUED.as_ref())),
-            Step::Restore => commands.rqchart("restore", backup),
-            Step::Wait(_) | Step::Decide(_) if can_save => save,
-            Step::Wait(_) => commands.status(),
+        Some(match &self.remedy {
+            Remedy::None => return None,
+            Remedy::Verify => commands.rqchart("status", "--rows --user NAME"),
+            Remedy::Rebuild(pod) => commands.rebuild(pod),
+            Remedy::Lead => commands.rqchart("recover", ""),
+            Remedy::Reload => format!("{save} && {}", commands.restore_file(RESCUED.as_ref())),
+            Remedy::Restore => commands.rqchart("restore", backup),
+            Remedy::Wait(_) | Remedy::Decide(_) if can_save => save,
+            Remedy::Wait(_) => commands.status(),
             // No copy is intact, and the damaged ones are saved first.
-            Step::Decide(_) => commands.rqchart("restore", &format!("{backup} --start-over")),
+            Remedy::Decide(_) => commands.rqchart("restore", &format!("{backup} --start-over")),
         })
     }
 

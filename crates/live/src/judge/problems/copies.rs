@@ -1,7 +1,7 @@
 //! The problems of the pods' copies of the database. Without `--rows`, only exits and failed transfers show them.
 
 use super::{Problem, ProblemKind};
-use crate::judge::diagnosis::{Diagnosis, Step, diagnose};
+use crate::judge::diagnosis::{Diagnosis, Remedy, diagnose};
 use crate::judge::spare::check_rebuild;
 use crate::observe::copies::Copies;
 use crate::observe::observation::{Fault, Observation, SeenPod};
@@ -29,7 +29,7 @@ pub(super) fn cannot_open(seen: &Observation, pod: &SeenPod) -> Option<Problem> 
         let copies = Copies::unchecked(seen);
         let diagnosis = diagnose(seen, &copies);
         // Otherwise the quorum can return without this pod, and that comes first.
-        return Problem::from_diagnosis(&diagnosis).filter(|_| !matches!(diagnosis.step, Step::Wait(_)));
+        return Problem::from_diagnosis(&diagnosis).filter(|_| !matches!(diagnosis.remedy, Remedy::Wait(_)));
     }
     // `recover` checks the other copies before it deletes a disk.
     let next = if check_rebuild(seen, name).is_ok() { commands.rebuild(name) } else { commands.status_rows() };

@@ -36,7 +36,7 @@ const DEADLOCK: &str = "rqlited is deadlocked";
 const WAITS_FOR_ROOM: &str = "the volume is full: waiting";
 
 #[derive(Default)]
-pub(super) struct Diagnosis {
+pub(super) struct PodFaults {
     fault: Option<Fault>,
     /// Why the container before the running one has ended.
     earlier: Option<Fault>,
@@ -44,7 +44,7 @@ pub(super) struct Diagnosis {
     pub(super) has_ended_empty: bool,
 }
 
-impl Diagnosis {
+impl PodFaults {
     /// Returns why a pod doesn't work, or has stopped lately. `is_full` says whether its disk is.
     pub(super) fn fault_of(self, pod: &SeenPod, is_full: bool) -> Option<Fault> {
         let remembered = self.remembered(pod);
@@ -68,8 +68,8 @@ impl Diagnosis {
 
 impl Release {
     /// Finds less if the user may not read events or logs.
-    pub(super) async fn diagnose(&self, seen: &Observation, pod: &SeenPod, object: Option<&Manifest>) -> Diagnosis {
-        let only = |fault| Diagnosis { fault, ..Diagnosis::default() };
+    pub(super) async fn diagnose(&self, seen: &Observation, pod: &SeenPod, object: Option<&Manifest>) -> PodFaults {
+        let only = |fault| PodFaults { fault, ..PodFaults::default() };
         let Some(object) = object else {
             return only(
                 self.fault_of(&format!("involvedObject.kind=StatefulSet,involvedObject.name={}", pod.set)).await,
@@ -88,13 +88,13 @@ impl Release {
             let log = self.log_of_exit(pod, false).await;
             let deadlock = if exits::has_ended_itself(status) { None } else { self.deadlock(seen, pod, status).await };
             let fault = deadlock.unwrap_or_else(|| cause_of_exit(pod, &log));
-            return Diagnosis { has_ended_empty: exits::has_ended_empty(&log), ..only(Some(fault)) };
+            return PodFaults { has_ended_empty: exits::has_ended_empty(&log), ..only(Some(fault)) };
         }
         let (fault, earlier) = tokio::join!(
             Box::pin(self.present_fault(seen, pod, object)),
             Box::pin(self.earlier_fault(seen, pod, status))
         );
-        Diagnosis { earlier, ..only(fault) }
+        PodFaults { earlier, ..only(fault) }
     }
 
     /// Returns what keeps a pod from working although the container of rqlited hasn't failed.
@@ -288,7 +288,7 @@ mod tests {
             (Fault::StackOverflow, [true; 3]),
             (Fault::DamagedSnapshot, [true; 3]),
         ] {
-            let diagnosis = Diagnosis { earlier: Some(fault), ..Diagnosis::default() };
+            let diagnosis = PodFaults { earlier: Some(fault), ..PodFaults::default() };
             assert_eq!([0, 1, 2].map(|at| diagnosis.remembered(&seen.pods[at]).is_some()), expected);
         }
     }

@@ -8,6 +8,7 @@ use flate2::Compression;
 use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use serde_json::{Value, json};
 
 use super::stored::StoredRevision;
@@ -59,7 +60,7 @@ pub(super) fn read(secret: &Manifest) -> Result<StoredRevision> {
         return Err(Error::refused(format!("Secret/{} has a format that only a newer rqchart can read", secret.name)));
     }
     let unpack = || {
-        let (packed, mut text) = (STANDARD.decode(secret.object["data"][KEY].as_str()?).ok()?, Vec::new());
+        let (packed, mut text) = (secret.data_entry(KEY)?, Vec::new());
         GzDecoder::new(packed.as_slice()).take(MAX_UNPACKED as u64).read_to_end(&mut text).ok()?;
         serde_json::from_slice(&text).ok() // the parser's error can quote a password
     };

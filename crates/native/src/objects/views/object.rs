@@ -2,6 +2,7 @@
 
 use std::slice::Iter;
 
+use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use serde_json::Value;
 
 use super::{Labels, entries, items};
@@ -110,6 +111,19 @@ pub trait ObjectExt<'a>: Copy {
     /// Returns `status.phase` of a pod, a claim or a volume.
     fn phase(self) -> Option<&'a str> {
         self.status()["phase"].as_str()
+    }
+
+    /// Returns the content of a key in a Secret or a ConfigMap. `None` if the key is missing, or its Base64 is broken.
+    ///
+    /// As in Kubernetes, `stringData` outranks `data`, and line breaks in Base64 don't count.
+    fn data_entry(self, key: &str) -> Option<Vec<u8>> {
+        let object = self.json();
+        let (plain, encoded) =
+            if object["kind"] == "ConfigMap" { ("data", "binaryData") } else { ("stringData", "data") };
+        match object[plain][key].as_str() {
+            Some(text) => Some(text.into()),
+            None => BASE64_STANDARD_NO_PAD.decode(object[encoded][key].as_str()?.replace(['=', '\n', '\r'], "")).ok(),
+        }
     }
 
     fn as_pod(self) -> PodView<'a> {

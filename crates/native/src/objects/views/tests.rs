@@ -64,3 +64,16 @@ fn the_last_variable_wins_and_a_request_defaults_to_the_limit() {
     assert_eq!(ContainerView(&container).variable("A").value(), Some("2"));
     assert_eq!(ContainerView(&container).request_millis("cpu"), Some(500));
 }
+
+#[test]
+fn an_entry_of_a_secret_or_a_config_map_is_decoded() {
+    for (object, expected) in [
+        (json!({ "kind": "Secret", "data": { "a": "dGV4\ndA==" } }), Some("text")),
+        (json!({ "kind": "Secret", "data": { "a": "b2xk" }, "stringData": { "a": "new" } }), Some("new")),
+        (json!({ "kind": "Secret", "data": { "a": "no Base64!", "b": "b2xk" } }), None),
+        (json!({ "kind": "ConfigMap", "data": { "a": "b2xk" } }), Some("b2xk")),
+        (json!({ "kind": "ConfigMap", "binaryData": { "a": "b2xk" } }), Some("old")),
+    ] {
+        assert_eq!(ObjectView(&object).data_entry("a"), expected.map(Vec::from), "{object}");
+    }
+}

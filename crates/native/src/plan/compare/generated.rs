@@ -1,9 +1,7 @@
 //! Recognizes the values of a Secret that a chart has generated again: keys and passwords that differ at each rendering.
 
-use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
-
 use crate::Manifest;
-use crate::objects::views::entries;
+use crate::objects::views::{ObjectExt as _, entries};
 use crate::values::secrets::is_secret_name;
 
 /// Values with these words in their names change with each version, and protect nothing.
@@ -13,7 +11,7 @@ const PRIVATE_KEY: &str = "PRIVATE KEY-----";
 /// Returns the keys of a Secret whose old and new values differ, and both look generated.
 pub(crate) fn regenerated_keys<'a>(old: &Manifest, new: &'a Manifest) -> Vec<&'a str> {
     let keys = ["data", "stringData"].into_iter().flat_map(|field| entries(&new.object[field]).keys());
-    let is_regenerated = |key: &&str| match (value(old, key), value(new, key)) {
+    let is_regenerated = |key: &&str| match (old.data_entry(key), new.data_entry(key)) {
         (Some(old), Some(new)) if old != new => match (str::from_utf8(&old), str::from_utf8(&new)) {
             (Ok(old), Ok(new)) => has_other_secret(key, old.trim(), new.trim()),
             _ => old.len() == new.len(),
@@ -24,14 +22,6 @@ pub(crate) fn regenerated_keys<'a>(old: &Manifest, new: &'a Manifest) -> Vec<&'a
     keys.sort_unstable();
     keys.dedup();
     keys
-}
-
-fn value(secret: &Manifest, key: &str) -> Option<Vec<u8>> {
-    if let Some(text) = secret.object["stringData"][key].as_str() {
-        return Some(text.into());
-    }
-    let encoded = secret.object["data"][key].as_str()?.replace(['=', '\n', '\r'], "");
-    BASE64_STANDARD_NO_PAD.decode(encoded).ok()
 }
 
 /// Compares two values, which can be files or URLs with a secret in them.

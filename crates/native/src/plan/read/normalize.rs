@@ -5,14 +5,13 @@
 
 use std::collections::{HashMap, HashSet};
 
-use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use serde_json::{Map, Value, json};
 
 use super::defaults;
 use super::last_applied::{LAST_APPLIED, last_applied, managed_parts, restore_dropped, was_applied};
 use super::owners::has_helm_mark;
 use crate::Manifest;
-use crate::objects::views::{ObjectExt, StatefulSetView};
+use crate::objects::views::{ObjectExt, ObjectView, StatefulSetView};
 use crate::objects::{by_identity, with_object};
 use crate::releases::running::is_database;
 
@@ -234,14 +233,13 @@ fn with_data_keys(mut object: Value) -> Value {
 /// Decodes those entries of a Secret's `data` that the new object has in `stringData`, so that they can be compared.
 fn with_string_data(mut object: Value, new: Option<&Manifest>) -> Value {
     let Some(new_texts) = new.and_then(|new| new.object["stringData"].as_object()) else { return object };
-    let Some(data) = object.get_mut("data").and_then(Value::as_object_mut) else { return object };
+    if !object["data"].is_object() {
+        return object;
+    }
     let mut texts = Map::new();
     for key in new_texts.keys() {
-        let Some(encoded) = data.remove(key) else { continue };
-        let decoded = encoded
-            .as_str()
-            .and_then(|text| BASE64_STANDARD_NO_PAD.decode(text.trim_end_matches('=')).ok())
-            .and_then(|bytes| String::from_utf8(bytes).ok());
+        let decoded = ObjectView(&object).data_entry(key).and_then(|bytes| String::from_utf8(bytes).ok());
+        let Some(encoded) = object["data"].as_object_mut().and_then(|data| data.remove(key)) else { continue };
         texts.insert(key.clone(), decoded.map_or(encoded, Value::from));
     }
     object["stringData"] = Value::Object(texts);

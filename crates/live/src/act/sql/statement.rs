@@ -50,13 +50,13 @@ pub(super) enum Kind {
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Step<'a> {
+pub(super) struct Statement<'a> {
     pub(super) text: &'a str,
     pub(super) line: usize,
     pub(super) kind: Kind,
 }
 
-impl Step<'_> {
+impl Statement<'_> {
     pub(super) fn refuse(&self, reason: &str) -> Error {
         Error::refused(format!("nothing has run, because of line {}: {reason}", self.line))
     }
@@ -68,23 +68,23 @@ impl SqlInput {
         matches!(self, Self::Lines | Self::LinesUntilError | Self::Terminal)
     }
 
-    pub(super) fn steps(self, text: &str) -> Vec<Step<'_>> {
+    pub(super) fn statements(self, text: &str) -> Vec<Statement<'_>> {
         let text = text.trim_start_matches('\u{feff}');
-        let mut steps = Vec::new();
+        let mut statements = Vec::new();
         let parts =
             if matches!(self, Self::Lines | Self::LinesUntilError) { text.lines().collect() } else { vec![text] };
         for (before, part) in parts.into_iter().enumerate() {
             if self.is_console() && is_dot_command(part) {
-                steps.push(Step { text: part.trim(), line: before + 1, kind: Kind::DotCommand });
+                statements.push(Statement { text: part.trim(), line: before + 1, kind: Kind::DotCommand });
             } else {
-                steps.extend(sql::statements(part).map(|it| Step {
+                statements.extend(sql::statements(part).map(|it| Statement {
                     text: it.text,
                     line: before + it.line,
                     kind: kind(it.text),
                 }));
             }
         }
-        steps
+        statements
     }
 }
 
