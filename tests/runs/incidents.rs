@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
 use rqchart_live::RevisionStatus::{Reverted, Succeeded};
+use rqchart_live::internal::ClusterExt as _;
 use rqchart_tests::sample::sample;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};

@@ -7,6 +7,7 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use rqchart::values::Layer;
 use rqchart::{Renderer, Target};
+use rqchart_live::internal::ClusterExt as _;
 use rqchart_live::{Desired, ProblemKind};
 use serde_json::{Value, json};
 

@@ -11,6 +11,7 @@ use std::ops::ControlFlow::Break;
 use std::sync::{Arc, LazyLock, Mutex};
 
 use rqchart_live::RevisionStatus::{self, Reverted, Succeeded, Unfinished};
+use rqchart_live::internal::ClusterExt as _;
 use rqchart_tests::sample::{is_quick, sample};
 
 use crate::person::{Person, block_on, chart, desired, folder, namespace};

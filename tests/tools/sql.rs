@@ -7,7 +7,7 @@ mod scripts;
 
 use std::collections::BTreeMap;
 
-use rqchart_live::{PipedInput, SqlConsole, SqlInput, SqlPlan, SqlScreen, SqlSession};
+use rqchart_live::internal::{PipedInput, SqlConsole, SqlInput, SqlPlan, SqlScreen, SqlSession};
 use serde_json::json;
 
 use cluster::{Cluster, Endpoint};

@@ -14,6 +14,7 @@ use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 use rqchart_core::diagnostic::printable;
+use rqchart_live::internal::ClusterExt as _;
 use rqchart_live::{Cluster, Login, Options, Progress, Release};
 
 use crate::failure::Failure;
@@ -263,7 +264,7 @@ mod tests {
         let layers = [rqchart::values::Layer::Set("replicas=no,storage.size=large")];
         let desired =
             rqchart_live::Desired::render(&rqchart::Renderer::built_in(), &rqchart::Target::default(), &layers);
-        let error = desired.unwrap_err();
-        assert_eq!(error.findings().unwrap().to_string(), super::Failure::from(error.clone()).to_string());
+        let text = super::Failure::from(desired.unwrap_err()).to_string();
+        assert!(text.contains("replicas: expected a whole number") && text.contains("is not a quantity"), "{text}");
     }
 }

@@ -1,4 +1,4 @@
-//! Installs, changes and tests an rqlite cluster on Kubernetes, sees its state, and backs up, restores and recovers its data.
+//! Installs and changes an rqlite cluster on Kubernetes, sees its state, and backs up, restores and recovers its data.
 //!
 //! It needs nothing in the cluster but a release of rqchart. Requests reach rqlited through the API server, with the users and
 //! certificates of the release's Secrets.
@@ -17,28 +17,21 @@
 //! # }
 //! ```
 //!
-//! Each of these functions has an example:
-//!
 //! | to | call |
 //! | --- | --- |
 //! | install or upgrade a release, also with a chart of your own | [`Desired::render`], then [`Cluster::deploy`] |
 //! | load the chart that a values file names, also from a registry | [`Registries::load_for`] |
 //! | see the plan first, or ask a person | [`Cluster::deploy_with`] |
-//! | roll back | [`Cluster::earlier_state`] |
+//! | list the revisions, and roll back | [`Cluster::history`], [`Cluster::earlier_state`] |
 //! | delete a release | [`Cluster::delete`] |
 //! | find its problems | [`Release::status`] |
 //! | back up, restore, or recover a quorum | [`Release::back_up`], [`Release::restore`], [`Release::recover`] |
 //! | run SQL | [`Release::run_sql`] |
+//! | log steps and warnings | [`Options::with_progress`] |
+//! | handle a failure | [`Error::can_retry`], [`Error::release_state`], [`Error::obstacles`], [`Error::findings`] |
 //!
 //! Each request is an event of [`tracing`](https://docs.rs/tracing) at the level `DEBUG`, with the target `rqchart_live::request_log`. It has no
 //! query, header or body.
-//!
-//! The code has four floors. Each uses only those before it:
-//!
-//! 1. `connect` reaches the API server, rqlited and registries.
-//! 2. `observe` reads the state of a release.
-//! 3. `judge` decides, without any request.
-//! 4. `act` has the operations.
 //!
 //! # Features
 //!
@@ -52,6 +45,8 @@
 mod act;
 mod connect;
 mod error;
+#[doc(hidden)]
+pub mod internal;
 mod judge;
 mod observe;
 mod options;
@@ -62,16 +57,10 @@ pub use k8s_openapi::jiff::Timestamp;
 #[cfg(feature = "unstable-kube")]
 pub use kube;
 
-pub use act::apply::{CurrentValues, StoreCheck};
-pub use act::backup::{NewestCopy, SavedCopy};
 pub use act::delete::Deletion;
 pub use act::deploy::{Deployed, Proposal};
 pub use act::restore::Restore;
-pub use act::sql::{PipedInput, SqlAnswer, SqlOptions, StatementResult};
-#[doc(hidden)] // for the CLI and the tests
-pub use act::sql::{PodEndpoint, PodTask, SqlConsole, SqlEndpoint, SqlInput, SqlPlan, SqlScreen, SqlSession};
-pub use act::test_release::{CaseResult, Outcome, Trial};
-pub use act::users::{UserEdit, UsersChange};
+pub use act::sql::{SqlAnswer, SqlOptions, StatementResult};
 pub use connect::cluster::Cluster;
 pub use connect::registry::{PulledChart, Registries};
 pub use connect::release::Release;
@@ -82,17 +71,12 @@ pub use judge::problems::{Problem, ProblemKind};
 pub use judge::recovery::{DiskState, Recovery};
 pub use judge::status::{PodStatus, Role, Status};
 pub use judge::workloads::WorkloadStatus;
-pub use observe::backup_file::{FirstCopy, Source};
+pub use observe::backup_file::Source;
 pub use observe::content::{Content, Table};
-pub use observe::list::ReleaseSummary;
-pub use observe::logs::{LogLine, LogOptions, Logs};
 pub use observe::observation::{Backups, Certificate, Disk};
 pub use observe::owner::Owner;
-#[doc(hidden)] // for the CLI
-pub use observe::revision::versions::{Readiness, VersionRecord};
-pub use observe::revision::{Presets, Revision, RevisionStatus};
+pub use observe::revision::{Revision, RevisionStatus};
 pub use observe::rows::TableDifference;
-pub use observe::scheduled::ScheduledCopy;
 pub use options::{Login, Options, Progress, StepText};
 
 /// Fails to compile unless each operation can run in a task of its own.
@@ -113,7 +97,7 @@ fn _futures_are_send(cluster: &Cluster, release: &Release, restore: &Restore, re
 fn _changes_are_send(
     cluster: &Cluster,
     change: (&Desired, &Change, &Unfinished, &Deletion),
-    trial: (&rqchart::Renderer, &Trial),
+    trial: (&rqchart::Renderer, &internal::Trial),
 ) {
     fn check(_: impl Send) {}
     let options = &ApplyOptions::default();

@@ -3,7 +3,8 @@
 use std::net::SocketAddr;
 
 use rqchart::internal::views::items;
-use rqchart_live::{Error, PodTask, SqlEndpoint};
+use rqchart_live::Error;
+use rqchart_live::internal::{PodTask, SqlEndpoint};
 use rqchart_tests::drill::http::{Client, Request};
 use rqchart_tests::rqlited::{PATIENCE, Rqlited, wait};
 use serde_json::{Value, json};

@@ -7,7 +7,8 @@ use rqchart::Chart;
 use rqchart::internal::SecretSearch;
 use rqchart_core::internal::remove_chart_key;
 use rqchart_core::plan::Source;
-use rqchart_live::{Cluster, Desired, Presets, Revision, RevisionStatus};
+use rqchart_live::internal::{ClusterExt as _, DesiredExt as _, Presets};
+use rqchart_live::{Cluster, Desired, Revision, RevisionStatus};
 
 use crate::failure::Failure;
 use crate::flags::{ChartArgs, FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};

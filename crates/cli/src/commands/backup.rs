@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
 use rqchart_core::diagnostic::printable;
+use rqchart_live::internal::ReleaseExt as _;
 
 use crate::failure::Failure;
 use crate::live::{self, ClusterArgs, text};

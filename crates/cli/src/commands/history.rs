@@ -6,7 +6,8 @@ use clap::{Args, Subcommand, ValueEnum};
 use rqchart::Manifest;
 use rqchart::plan::state;
 use rqchart_core::plan::SetRole;
-use rqchart_live::{Cluster, Readiness, Revision, RevisionStatus, Timestamp, VersionRecord};
+use rqchart_live::internal::{Readiness, RevisionExt as _, VersionRecord};
+use rqchart_live::{Cluster, Revision, RevisionStatus, Timestamp};
 use serde::{Serialize, Serializer};
 use serde_json::json;
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use clap::Args;
 use rqchart_core::diagnostic::printable;
-use rqchart_live::{LogLine, LogOptions};
+use rqchart_live::internal::{LogLine, LogOptions, ReleaseExt as _};
 
 use crate::failure::Failure;
 use crate::live::{ClusterArgs, parse_seconds};

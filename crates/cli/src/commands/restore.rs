@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
 use rqchart_live::Source;
+use rqchart_live::internal::ReleaseExt as _;
 
 use crate::failure::Failure;
 use crate::live::{self, ClusterArgs, text};

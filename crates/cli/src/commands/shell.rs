@@ -8,7 +8,8 @@ use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use rqchart_live::{PipedInput, Release, SqlAnswer, SqlConsole, SqlInput, SqlScreen as _, SqlSession};
+use rqchart_live::internal::{PipedInput, ReleaseExt as _, SqlConsole, SqlInput, SqlScreen as _, SqlSession};
+use rqchart_live::{Release, SqlAnswer};
 use serde_json::Value;
 
 use crate::failure::Failure;

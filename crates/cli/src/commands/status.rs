@@ -4,6 +4,7 @@ use std::io::{self, IsTerminal as _};
 use std::time::Duration;
 
 use clap::Args;
+use rqchart_live::internal::{ClusterExt as _, ReleaseExt as _, StatusExt as _};
 use rqchart_live::{Cluster, Comparison, ErrorKind, Release, Status};
 use serde::Serialize;
 

@@ -1,7 +1,8 @@
 //! `rqchart test`: tests values on a cluster, with a temporary release.
 
 use clap::{Args, ValueEnum};
-use rqchart_live::{CaseResult, Outcome, Progress};
+use rqchart_live::Progress;
+use rqchart_live::internal::{CaseOutcome, CaseResult, ClusterExt as _};
 
 use crate::failure::Failure;
 use crate::flags::{ChartArgs, FindingArgs, PlaceArgs, ValueArgs};
@@ -82,9 +83,9 @@ pub(crate) fn run(args: &TestArgs) -> Result<Verdict, Failure> {
 
 fn ending(result: &CaseResult) -> Ending<'_> {
     match &result.outcome {
-        Outcome::Passed => Ending::Passed,
-        Outcome::Skipped(reason) => Ending::Skipped(reason),
-        Outcome::Failed(reason) => Ending::Failed(reason),
+        CaseOutcome::Passed => Ending::Passed,
+        CaseOutcome::Skipped(reason) => Ending::Skipped(reason),
+        CaseOutcome::Failed(reason) => Ending::Failed(reason),
         _ => Ending::Failed("its result is unknown"),
     }
 }

@@ -8,9 +8,12 @@ use clap::Args;
 use rqchart::connect;
 use rqchart::plan::text;
 use rqchart_core::diagnostic::closest;
+use rqchart_live::internal::{
+    ApplyOptionsExt as _, ClusterExt as _, DesiredExt as _, FirstCopy, RevisionExt as _, hides_workloads,
+};
 use rqchart_live::{
-    ApplyOptions, Change, Cluster, Desired, FirstCopy, Obstacle, Problem, ProblemKind, Proposal, Revision, Status,
-    Unfinished, WorkloadStatus,
+    ApplyOptions, Change, Cluster, Desired, Obstacle, Problem, ProblemKind, Proposal, Revision, Status, Unfinished,
+    WorkloadStatus,
 };
 
 use super::question::{ask, confirm, declined, prompt};
@@ -298,7 +301,7 @@ async fn status(cluster: &Cluster, desired: &Desired) -> Status {
     let status = Box::pin(async { cluster.release(Some(desired.release())).await?.status().await }).await;
     let mut status = status.unwrap_or_default();
     let is_noise = |it: &Problem| match it.id {
-        ProblemKind::NotChecked => !it.hides_workloads,
+        ProblemKind::NotChecked => !hides_workloads(it),
         id => id == ProblemKind::KnownBugs,
     };
     status.problems.retain(|problem| !is_noise(problem));

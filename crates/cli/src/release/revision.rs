@@ -4,7 +4,7 @@ use std::path::Path;
 
 use rqchart::chart::ChartReference;
 use rqchart::internal::resolve_path;
-use rqchart_live::CurrentValues;
+use rqchart_live::internal::CurrentValues;
 
 use super::charts::LoadedChart;
 use super::{Release, Releases};

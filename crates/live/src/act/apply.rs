@@ -71,7 +71,8 @@ impl Cluster {
     /// Plans a change, and runs the preflight checks. Changes nothing.
     ///
     /// # Errors
-    /// If the release can't be read, another run is changing it, or an interrupted one must be [finished](Self::finish) first.
+    /// If the release can't be read, another run is changing it, or an interrupted one must be finished first,
+    /// which [`deploy`](Self::deploy) does.
     #[doc(alias = "preflight", alias = "dry run")]
     pub async fn prepare_apply(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
         let prepare = async {
@@ -105,7 +106,7 @@ impl Cluster {
     /// # Errors
     /// If the change has an owner or an obstacle, or the release has changed since it was planned. If a step fails, the release
     /// returns to its last working state where that is safe; the message says whether it did.
-    pub async fn apply(&self, change: &Change) -> Result<Revision> {
+    pub(crate) async fn apply(&self, change: &Change) -> Result<Revision> {
         let has_begun = AtomicBool::new(false);
         let result = self.lock_and_apply(change, &has_begun).boxed().await;
         let state = if has_begun.into_inner() { ReleaseState::Unfinished } else { ReleaseState::Unchanged };

@@ -34,7 +34,8 @@ impl Cluster {
     /// Installs or changes a release, as `rqchart apply --yes` does. If this is interrupted, call it again.
     ///
     /// # Errors
-    /// As for [`prepare_apply`](Self::prepare_apply) and [`apply`](Self::apply).
+    /// If the release can't be read, another run or tool manages it, or a preflight check fails. If a step fails, the release returns
+    /// to its last working state where that is safe. [`Error::release_state`] says whether it did.
     ///
     /// # Example
     ///

@@ -32,7 +32,7 @@ impl Release {
     ///
     /// # Errors
     /// If there is no leader, or no user may take backups. Damage is no error: see [`Comparison::problem`].
-    pub async fn compare_rows(&self) -> Result<Comparison> {
+    pub(crate) async fn compare_rows(&self) -> Result<Comparison> {
         let current = self.observe_with_faults().boxed().await?;
         current.leader()?;
         Ok(Comparison::new(&self.examine(current).await?.diagnosis()))

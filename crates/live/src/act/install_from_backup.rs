@@ -34,7 +34,7 @@ impl Cluster {
     /// # Errors
     /// If the release exists and doesn't wait for a backup, if it has no scheduled backups, if none of its users may load a backup, or if the backup is missing,
     /// damaged, or encrypted with another key.
-    pub async fn download_first_copy(&self, desired: &Desired, copy: Option<&str>) -> Result<FirstCopy> {
+    pub(crate) async fn download_first_copy(&self, desired: &Desired, copy: Option<&str>) -> Result<FirstCopy> {
         let history = self.own_history(&desired.release).await?;
         let loaded = loaded_first_backup(&history).filter(|name| copy.is_none_or(|copy| is_meant(name, copy)));
         let (was_loaded, chosen) = match loaded {

@@ -49,7 +49,7 @@ pub struct Restore {
     pub scales_in: bool,
     /// Whether the only pod starts without data first, because rqlited can't open what it has.
     pub starts_empty: bool,
-    /// Whether all pods and their disks are deleted first: see [`Release::prepare_start_over`].
+    /// Whether all pods and their disks are deleted first, as by `rqchart restore --start-over`.
     pub starts_over: bool,
     /// How many pods must send their whole database for the comparison after the load. That is none, unless the user lacks the
     /// RBAC permission `pods/exec`.
@@ -81,7 +81,7 @@ impl Release {
     ///
     /// # Errors
     /// As for `prepare_restore`. Also if a disk can't be replaced.
-    pub async fn prepare_start_over(&self, source: Source<'_>) -> Result<Restore> {
+    pub(crate) async fn prepare_start_over(&self, source: Source<'_>) -> Result<Restore> {
         let (name, file, content) = self.fetch_backup(source).await?;
         let Some(current) = Box::pin(self.observe_if_stuck()).await? else {
             return self.prepare_checked(name, file, content).await;
@@ -162,7 +162,7 @@ impl Release {
     ///
     /// # Errors
     /// If the API server doesn't answer.
-    pub async fn migration_command(&self) -> Result<Option<String>> {
+    pub(crate) async fn migration_command(&self) -> Result<Option<String>> {
         let history = self.readable_history().await?;
         let unfinished = history.last().filter(|last| last.is_at_application());
         let hooks = unfinished.or(applied_application(&history)).map(Revision::hooks).unwrap_or_default();
@@ -232,7 +232,7 @@ impl Release {
             tokio::join!(restore.content.clone().for_node(leader), Copies::ask_pods(&current).boxed());
         let damage = diagnose(&current.seen, &copies).evidence();
         for sentence in &damage {
-            self.options.warn(&sentence);
+            self.options.warn(sentence);
         }
         let (has_damage, replaced_bytes) = (!damage.is_empty(), state.database_bytes);
         Ok(Restore { content, replaced_bytes, scales_in, has_damage, broken_pod, ..restore })

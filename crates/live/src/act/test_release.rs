@@ -49,13 +49,13 @@ pub struct CaseResult {
     /// How long it took.
     pub time: Duration,
     /// How it has ended.
-    pub outcome: Outcome,
+    pub outcome: CaseOutcome,
 }
 
 /// How a test case has ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Outcome {
+pub enum CaseOutcome {
     /// It holds, and every node has all acknowledged rows.
     Passed,
     /// It doesn't hold, for this reason.
@@ -69,7 +69,7 @@ impl Cluster {
     ///
     /// # Errors
     /// If the values have errors, or the release could touch something that exists.
-    pub async fn prepare_trial(&self, renderer: &Renderer, values: &Value) -> Result<Trial> {
+    pub(crate) async fn prepare_trial(&self, renderer: &Renderer, values: &Value) -> Result<Trial> {
         let release = format!("rqchart-test-{:06x}", RandomState::new().hash_one(()) >> 40);
         let target = self.target_for(&release, renderer.chart()).await?.check(renderer.chart().info());
         let target = target.map_err(|findings| Error::refused(rqchart::Findings::from(findings).to_string()))?;
@@ -99,18 +99,18 @@ impl Cluster {
     /// Installs the release, and runs the test cases while a client writes. `report` gets each result at once.
     ///
     /// Call [`end_trial`](Self::end_trial) afterwards, also if you drop this future.
-    pub async fn run_trial(&self, trial: &Trial, report: impl Fn(&CaseResult)) -> Vec<CaseResult> {
+    pub(crate) async fn run_trial(&self, trial: &Trial, report: impl Fn(&CaseResult)) -> Vec<CaseResult> {
         let writer = Writer::default();
         let cases = Cases { cluster: self, trial, writer: &writer };
         let run = async {
             let mut results: Vec<CaseResult> = Vec::new();
             for (case, name) in CASES.into_iter().filter(|(case, _)| cases.has(*case)) {
                 let (start, has_failed) =
-                    (Instant::now(), results.iter().any(|it| matches!(it.outcome, Outcome::Failed(_))));
+                    (Instant::now(), results.iter().any(|it| matches!(it.outcome, CaseOutcome::Failed(_))));
                 let outcome = if has_failed {
-                    Outcome::Skipped("an earlier case has failed".to_owned())
+                    CaseOutcome::Skipped("an earlier case has failed".to_owned())
                 } else {
-                    Box::pin(cases.run(case)).await.unwrap_or_else(|error| Outcome::Failed(error.to_string()))
+                    Box::pin(cases.run(case)).await.unwrap_or_else(|error| CaseOutcome::Failed(error.to_string()))
                 };
                 let result = CaseResult { name, time: start.elapsed(), outcome };
                 report(&result);
@@ -128,7 +128,7 @@ impl Cluster {
     ///
     /// # Errors
     /// If something of it is left. The message says how to delete that.
-    pub async fn end_trial(&self, trial: &Trial) -> Result<()> {
+    pub(crate) async fn end_trial(&self, trial: &Trial) -> Result<()> {
         let remove = async {
             Box::pin(self.remove(&trial.release, Scope { with_volumes: true, with_hooks: false })).await?;
             // That can miss a PVC that Kubernetes was just creating.

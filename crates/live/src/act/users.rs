@@ -73,7 +73,7 @@ impl Release {
     ///
     /// # Errors
     /// If the release has no Secret of its user's own, something else writes that Secret, or an edit doesn't fit its users.
-    pub async fn prepare_users(&self, edits: &[UserEdit]) -> Result<UsersChange> {
+    pub(crate) async fn prepare_users(&self, edits: &[UserEdit]) -> Result<UsersChange> {
         let set = self.api.require::<StatefulSet>(&self.voters().name).await?;
         let files = Mounted::new(set.as_set().template(), &self.voters().container);
         let (name, key) = files.source("auth").ok_or_else(|| {
@@ -136,7 +136,7 @@ impl Release {
     ///
     /// # Errors
     /// If the Secret has changed since the change was prepared.
-    pub async fn change_users(&self, change: &UsersChange) -> Result<()> {
+    pub(crate) async fn change_users(&self, change: &UsersChange) -> Result<()> {
         self.guard().await?.mounted::<Secret>(&change.secret).await?.patch(&change.patch).await
     }
 

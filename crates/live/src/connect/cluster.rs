@@ -66,18 +66,17 @@ impl Cluster {
     }
 
     /// Returns the name of the kubeconfig's context, if it uses one.
-    pub fn context(&self) -> Option<&str> {
+    pub(crate) fn context(&self) -> Option<&str> {
         self.api.connection.context()
     }
 
     /// Returns the flags with which printed commands reach the same cluster.
-    #[doc(hidden)] // for the CLI
-    pub fn printed_context(&self) -> KubeContext {
+    pub(crate) fn printed_context(&self) -> KubeContext {
         KubeContext::new(self.options.context.as_deref(), self.options.kubeconfig.as_deref())
     }
 
     /// Returns the URL of the API server, unless the caller has brought the client.
-    pub fn server(&self) -> Option<String> {
+    pub(crate) fn server(&self) -> Option<String> {
         self.api.connection.server()
     }
 
@@ -131,7 +130,7 @@ impl Cluster {
     }
 
     /// Returns the releases that operations of this cluster have locked, also if those were dropped.
-    pub fn locked_releases(&self) -> Vec<String> {
+    pub(crate) fn locked_releases(&self) -> Vec<String> {
         self.api.connection.locks().keys().cloned().collect()
     }
 
@@ -142,7 +141,7 @@ impl Cluster {
     ///
     /// # Errors
     /// If the API server doesn't answer soon.
-    pub async fn unlock(&self, release: &str) -> Result<()> {
+    pub(crate) async fn unlock(&self, release: &str) -> Result<()> {
         // Without the lock, another run may have closed the Services.
         if self.locked_releases().iter().any(|locked| locked == release)
             && let Some(sentence) = Box::pin(self.gate(release).open_if_whole()).await
@@ -156,7 +155,7 @@ impl Cluster {
     ///
     /// # Errors
     /// If the API server doesn't answer soon.
-    pub async fn delete_temporary_objects(&self) -> Result<()> {
+    pub(crate) async fn delete_temporary_objects(&self) -> Result<()> {
         let deletion = tokio::time::timeout(Duration::from_secs(10), Owned::delete_temporary(&self.api, |_| true));
         deletion.await.unwrap_or_else(|_| Err(Error::failed("the API server doesn't answer")))
     }

@@ -1,6 +1,6 @@
 //! Decides whose copy of the database is right, and what to do next. `status`, `recover`, `restore` and `backup` all ask it.
 //!
-//! `ranking` finds the right copies, `step` chooses the repair, and `words` describes both.
+//! `ranking` finds the right copies, `remedy` chooses the repair, and `words` describes both.
 
 mod ranking;
 mod remedy;
@@ -131,7 +131,7 @@ impl<'a> Diagnosis<'a> {
         })
     }
 
-    /// Returns a pod whose stored snapshot must be checked before the step is certain. With `replaced`, that is the snapshot
+    /// Returns a pod whose stored snapshot must be checked before the remedy is certain. With `replaced`, that is the snapshot
     /// which the new disk of that pod would get.
     pub(crate) fn unchecked_snapshot(&self, replaced: Option<&str>) -> Option<&'a str> {
         let is_unchecked = |pod: &&str| self.copies.get(pod).is_some_and(|copy| copy.snapshot == Snapshot::Unchecked);

@@ -40,9 +40,8 @@ pub struct Problem {
     /// Whether the release is unhealthy because of it. Otherwise it is a warning.
     pub is_error: bool,
     /// Whether it says that the application's workloads couldn't be read.
-    #[doc(hidden)] // for the CLI
     #[serde(skip)]
-    pub hides_workloads: bool,
+    pub(crate) hides_workloads: bool,
     /// What is wrong, and why.
     pub message: String,
     /// The next command, or what else to do.

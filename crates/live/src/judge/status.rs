@@ -115,8 +115,7 @@ pub enum Role {
 
 impl Status {
     /// Adds what a comparison has found. Its diagnosis replaces the guesses that were made without reading a database.
-    #[doc(hidden)] // for the CLI
-    pub fn add_comparison(&mut self, rows: &Comparison) {
+    pub(crate) fn add_comparison(&mut self, rows: &Comparison) {
         let Some(diagnosis) = rows.problem.clone() else { return };
         if !diagnosis.is_error {
             return self.problems.push(diagnosis);

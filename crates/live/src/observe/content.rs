@@ -116,7 +116,6 @@ impl Content {
     }
 
     /// Returns whether the file is known to be intact.
-    #[doc(hidden)] // for the CLI
     pub fn is_intact(&self) -> bool {
         self.integrity.is_intact()
     }

@@ -52,7 +52,7 @@ impl Cluster {
     ///
     /// # Errors
     /// If StatefulSets and ConfigMaps can't be read. Without RBAC permission to list Secrets, the revisions are left out.
-    pub async fn list(&self, all_namespaces: bool) -> Result<Vec<ReleaseSummary>> {
+    pub(crate) async fn list(&self, all_namespaces: bool) -> Result<Vec<ReleaseSummary>> {
         let namespace = (!all_namespaces).then(|| self.namespace());
         let stage = self.stage();
         let api = stage.api.in_namespace(namespace);
@@ -87,7 +87,7 @@ impl Cluster {
     ///
     /// # Errors
     /// If these can't be read.
-    pub async fn has_release(&self, release: &str) -> Result<bool> {
+    pub(crate) async fn has_release(&self, release: &str) -> Result<bool> {
         if !self.revision_secrets(release).await?.is_empty() {
             return Ok(true);
         }

@@ -56,7 +56,7 @@ impl Release {
     ///
     /// # Errors
     /// If pods can't be listed.
-    pub async fn pod_states(&self) -> Result<Vec<(String, Option<String>)>> {
+    pub(crate) async fn pod_states(&self) -> Result<Vec<(String, Option<String>)>> {
         let pods = self.database_pods().await?.into_iter();
         Ok(pods.map(|pod| (pod.name.clone(), unready_reason(&pod, &self.voters().container))).collect())
     }
@@ -65,7 +65,7 @@ impl Release {
     ///
     /// # Errors
     /// If pods can't be listed. A log that can't be read is in [`Logs::errors`].
-    pub async fn logs(&self, options: &LogOptions) -> Result<Logs> {
+    pub(crate) async fn logs(&self, options: &LogOptions) -> Result<Logs> {
         let mut pods = self.database_pods().await?;
         let mut helpers = self.api.list::<Pod>(&rqchart::plan::inventory::selector(self.name())).await?;
         // The pods of the database's jobs have the label that its NetworkPolicy selects.

@@ -102,8 +102,7 @@ impl ReleaseObjects {
 
 impl Cluster {
     /// Returns a user of a release who may send a query, if its Secret can be read.
-    #[doc(hidden)] // for the CLI
-    pub async fn query_user(&self, objects: &[Manifest]) -> Option<String> {
+    pub(crate) async fn query_user(&self, objects: &[Manifest]) -> Option<String> {
         rqchart::connect::query_user(&self.api.get::<Secret>(users_secret(objects)?).await.ok()??)
     }
 }

@@ -171,14 +171,12 @@ impl Revision {
     }
 
     /// Returns the names of the presets among its values.
-    #[doc(hidden)] // for the CLI
-    pub fn presets(&self) -> &Presets {
+    pub(crate) fn presets(&self) -> &Presets {
         &self.presets
     }
 
     /// Returns why the application may not serve after a rollback, each with a command.
-    #[doc(hidden)] // for the CLI
-    pub fn reminders(&self) -> &[String] {
+    pub(crate) fn reminders(&self) -> &[String] {
         &self.reminders
     }
 

@@ -114,6 +114,8 @@ pub(super) fn last_write(source: &Manifest, key: Option<&str>) -> Option<Timesta
 
 #[cfg(test)]
 mod tests {
+    use base64::Engine as _;
+    use base64::engine::general_purpose::STANDARD;
     use serde_json::json;
 
     use super::*;

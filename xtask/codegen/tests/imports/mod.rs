@@ -11,7 +11,7 @@ use std::path::Path;
 use source::Crate;
 
 /// The top modules of `rqchart-live`. Each may import only those before it.
-const FLOORS: [&str; 6] = ["error", "options", "connect", "observe", "judge", "act"];
+const FLOORS: [&str; 7] = ["error", "options", "connect", "observe", "judge", "act", "internal"];
 
 fn read(root: &str) -> Crate {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../crates").join(root);

@@ -2,7 +2,8 @@
 
 use rqchart::chart::examples;
 use rqchart::values;
-use rqchart_live::{Cluster, Presets, RevisionStatus};
+use rqchart_live::internal::{Presets, RevisionExt as _};
+use rqchart_live::{Cluster, RevisionStatus};
 use serde_json::Value;
 
 use crate::input::sources::example;

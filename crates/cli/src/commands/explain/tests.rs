@@ -50,7 +50,7 @@ fn each_kind_of_problem_is_explained() {
 #[cfg(feature = "live")]
 fn each_preflight_check_is_explained() {
     let explained: Vec<_> = all().filter(|id| id.kind == IdKind::Obstacle).map(|id| id.name).collect();
-    assert_eq!(explained, rqchart_live::Obstacle::CHECKS);
+    assert_eq!(explained, rqchart_live::internal::PREFLIGHT_CHECKS);
 }
 
 #[test]

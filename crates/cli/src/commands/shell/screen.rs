@@ -1,6 +1,6 @@
 //! Prints for the shell, and decides whether SQL with warnings runs.
 
-use rqchart_live::{SqlPlan, SqlScreen};
+use rqchart_live::internal::{SqlPlan, SqlScreen};
 
 use crate::failure::Failure;
 use crate::{output, report};

@@ -1,7 +1,7 @@
 //! The shell for a person: collects lines up to a semicolon, and a transaction up to its end.
 
 use rqchart_core::sql;
-use rqchart_live::{PodEndpoint, SqlConsole, SqlInput};
+use rqchart_live::internal::{PodEndpoint, SqlConsole, SqlInput};
 
 use super::editor::{Editor, Typed};
 use super::screen::Screen;

@@ -27,7 +27,7 @@ impl Cluster {
     /// neither adds nor deletes a backup. Without `change`, each store counts as new.
     ///
     /// A volume and the store of `backup.automatic` aren't tested. Their results name the command that shows whether they work.
-    pub async fn check_backup_stores(&self, desired: &Desired, change: Option<&Change>) -> Vec<StoreCheck> {
+    pub(crate) async fn check_backup_stores(&self, desired: &Desired, change: Option<&Change>) -> Vec<StoreCheck> {
         let is_changed = |store: fn(&[Manifest]) -> Option<(&Manifest, Value)>| {
             let (object, new) = store(&desired.objects)?;
             let is_same = change.is_some_and(|change| {

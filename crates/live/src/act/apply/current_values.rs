@@ -43,7 +43,7 @@ impl CurrentValues {
         Application::from_release("--reuse-values", &self.prerendered)
     }
 
-    /// Returns the chart that has rendered the release, if [`Desired::with_chart`](crate::Desired::with_chart) has stored it. `None`
+    /// Returns the chart that has rendered the release, if its revision has stored it. `None`
     /// for the built-in chart.
     ///
     /// # Errors
@@ -79,7 +79,7 @@ impl Cluster {
     ///
     /// # Errors
     /// If there is no such release, or no values were found that render its objects.
-    pub async fn current_values(&self, release: &str) -> Result<CurrentValues> {
+    pub(crate) async fn current_values(&self, release: &str) -> Result<CurrentValues> {
         let mut history = self.own_history(release).await?;
         let commands = self.commands(release);
         let (applied, version) = (applied_by(&history), self.version().await?);

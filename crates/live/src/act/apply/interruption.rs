@@ -16,7 +16,7 @@ impl Cluster {
     /// # Errors
     /// If the lock is lost, or the revisions can't be read.
     #[doc(alias = "cancel", alias = "SIGTERM")]
-    pub async fn end_interrupted_wait(&self, release: &str) -> Result<Option<String>> {
+    pub(crate) async fn end_interrupted_wait(&self, release: &str) -> Result<Option<String>> {
         let work = async {
             let mut earlier = self.own_history(release).await?;
             let Some(revision) = earlier.pop().filter(Revision::is_at_application) else { return Ok(None) };

@@ -14,7 +14,7 @@ impl Cluster {
     ///
     /// # Errors
     /// If the revisions can't be read, or that run is still running.
-    pub async fn unfinished(&self, desired: &Desired) -> Result<Option<Unfinished>> {
+    pub(crate) async fn unfinished(&self, desired: &Desired) -> Result<Option<Unfinished>> {
         if Unfinished::find(&self.own_history(&desired.release).await?, desired).is_none() {
             return Ok(None);
         }
@@ -45,7 +45,7 @@ impl Cluster {
     ///
     /// # Errors
     /// As for [`apply`](Self::apply). Also if it must load a backup that is neither at its old place nor in the folder for backups.
-    pub async fn finish(&self, unfinished: &Unfinished, options: &ApplyOptions) -> Result<Revision> {
+    pub(crate) async fn finish(&self, unfinished: &Unfinished, options: &ApplyOptions) -> Result<Revision> {
         let release = &unfinished.release;
         let work = async {
             let is_expected =
@@ -70,7 +70,7 @@ impl Cluster {
                     self.save_revision(release, &revision).await?;
                 }
                 if let Some(warning) = resume::add_backup(&mut revision, options) {
-                    self.options.warn(&warning);
+                    self.options.warn(warning);
                 }
             }
             let delete =

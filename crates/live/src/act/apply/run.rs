@@ -148,7 +148,7 @@ impl<'a> Run<'a> {
             }
         }
         let Some(log) = self.init_log(&set.name).await else { return };
-        log.warnings().for_each(|warning| self.cluster.options.warn(&warning));
+        log.warnings().for_each(|warning| self.cluster.options.warn(warning));
     }
 
     /// Runs the remaining steps of the database. Then waits until all pods are members that have caught up, unless the end of the run

@@ -26,7 +26,7 @@ impl Release {
     ///
     /// # Errors
     /// If the release has no such job or is paused, another one runs, or it fails.
-    pub async fn run_backup_job(&self, show: impl Fn(&str)) -> Result<()> {
+    pub(crate) async fn run_backup_job(&self, show: impl Fn(&str)) -> Result<()> {
         let cron_job = self.required_cron_job().await?;
         self.check_not_stopped().await?;
         let uid = cron_job.uid();

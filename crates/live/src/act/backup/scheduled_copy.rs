@@ -27,18 +27,7 @@ impl Release {
     ///
     /// # Errors
     /// If the file exists, or the backup is missing, damaged, or encrypted with another key.
-    ///
-    /// # Example
-    ///
-    /// ```no_run
-    /// # async fn example(release: rqchart_live::Release) -> Result<(), rqchart_live::Error> {
-    /// let saved = release.save_scheduled_copy(None, "old.sqlite".as_ref()).await?;
-    /// println!("{} has {} rows", saved.name, saved.content.rows());
-    /// # Ok(())
-    /// # }
-    /// ```
-    #[doc(alias = "fetch_backup", alias = "download_backup")]
-    pub async fn save_scheduled_copy(&self, copy: Option<&str>, file: &Path) -> Result<SavedCopy> {
+    pub(crate) async fn save_scheduled_copy(&self, copy: Option<&str>, file: &Path) -> Result<SavedCopy> {
         let part = new_part(file)?;
         let cron_job = self.required_cron_job().await?;
         let (name, checked, content) = Box::pin(newest::fetch(&self.jobs(), &cron_job, copy)).await?;

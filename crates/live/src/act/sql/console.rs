@@ -25,18 +25,19 @@ const SETTINGS: [(&str, &[&str]); 6] = [
 const STDOUT: &str = "stdout";
 
 /// Where a console prints.
-#[doc(hidden)] // for the CLI
 pub trait SqlScreen {
+    /// Prints results.
     fn print(&mut self, text: &str);
+    /// Prints a warning.
     fn warn(&mut self, text: &str);
     /// Shows the warnings of a plan, and returns whether it may run.
     fn allows(&mut self, plan: &SqlPlan<'_>) -> bool;
 }
 
 /// A session with dot commands.
-#[doc(hidden)] // for the CLI
 #[derive(Debug)]
 pub struct SqlConsole<E> {
+    /// The session that runs its statements.
     pub session: SqlSession<E>,
     settings: BTreeMap<&'static str, String>,
     failed_statements: usize,
@@ -51,16 +52,19 @@ impl SqlInput {
         is_dot_command(line)
     }
 
+    /// Whether a line ends a shell.
     pub fn is_exit(line: &str) -> bool {
         is_one_of(line, EXITS)
     }
 
+    /// Whether some SQL begins a transaction, and doesn't end it.
     pub fn has_open_transaction(self, sql: &str) -> bool {
         has_open_transaction(&self.statements(sql))
     }
 }
 
 impl<E: SqlEndpoint> SqlConsole<E> {
+    /// Creates a console with the default settings.
     pub fn new(endpoint: E) -> Self {
         let settings = SETTINGS.iter().map(|(name, values)| (*name, values[0])).chain([("output", STDOUT)]);
         Self {

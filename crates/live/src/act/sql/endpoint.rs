@@ -12,23 +12,27 @@ use crate::connect::rqlite::{IdleConnection, Node, NodeState};
 use crate::error::{Error, Result};
 
 /// What a dot command needs from the pod.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy)]
 #[non_exhaustive]
 pub enum PodTask<'a> {
     /// A command for rqlite's own shell.
     Command(&'a str),
+    /// Returns the content of this file.
     Read(&'a str),
+    /// Creates this file, or empties it.
     Create(&'a str),
+    /// Appends to a file.
     Append {
+        /// Its path.
         file: &'a str,
+        /// The text to append.
         text: &'a str,
     },
 }
 
 /// The way to a cluster. Tests implement it for rqlited without Kubernetes.
-#[doc(hidden)]
 pub trait SqlEndpoint {
+    /// Returns whether the release enforces foreign keys.
     fn checks_foreign_keys(&self) -> bool;
     /// Returns the smallest memory limit of the nodes, in bytes.
     fn memory_limit(&self) -> Option<u64>;
@@ -36,16 +40,17 @@ pub trait SqlEndpoint {
     fn has_large_stacks(&self) -> bool;
     /// Returns whether a client has left a transaction open. False if that is unknown, as without the permission `status`.
     fn has_open_transaction(&mut self) -> impl Future<Output = bool> + Send;
+    /// Returns the command that restores a backup, for advice.
     fn restore_command(&self) -> String;
     /// Sends statements to a path with a query string, and returns the whole answer.
     fn post(&mut self, url: &str, permission: &str, texts: &[String]) -> impl Future<Output = Result<Value>> + Send;
+    /// Fails if a disk has no room for `VACUUM`.
     fn check_room_for_vacuum(&self) -> impl Future<Output = Result<()>> + Send;
     /// Returns the output of a task.
     fn in_pod(&self, task: PodTask<'_>) -> impl Future<Output = Result<String>> + Send;
 }
 
 /// One pod of a release. If it doesn't lead, it passes requests on.
-#[doc(hidden)]
 pub struct PodEndpoint {
     release: Release,
     node: Node,
@@ -70,8 +75,7 @@ impl Release {
     ///
     /// # Errors
     /// If no pod answers. Input without dot commands also needs a leader.
-    #[doc(hidden)] // for the CLI
-    pub async fn sql_endpoint(&self, input: SqlInput) -> Result<PodEndpoint> {
+    pub(crate) async fn sql_endpoint(&self, input: SqlInput) -> Result<PodEndpoint> {
         let (mut node, seen) = Box::pin(self.node_for_shell(!input.is_console())).await?;
         if input.is_console() {
             self.name_user(&node);

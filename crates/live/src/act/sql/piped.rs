@@ -14,10 +14,9 @@ const COMMANDS: &str = ".backup .blobarray .boot .changes .consistency .dump .ex
     .leader .mode .nodes .output .read .ready .reap .remove .restore .schema .show .snapshot .status .stepdown .sysdump .tables .timer";
 
 /// The input of a shell, from a pipe or a file.
-#[doc(hidden)] // for the CLI
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PipedInput {
-    /// Each line is a command or complete SQL, as [`Shell::run`](crate::Shell::run) needs it.
+    /// Each line is a command or complete SQL, as rqlite's own shell needs it.
     Lines(Vec<u8>),
     /// Other input, for [`Release::run_script`](crate::Release::run_script).
     Sql(String),

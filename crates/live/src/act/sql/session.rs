@@ -21,7 +21,6 @@ const USUAL_MEMORY: u64 = 1 << 30;
 const STATEMENT_BYTES: u64 = 200;
 
 /// SQL that was judged, and can run.
-#[doc(hidden)] // for the CLI
 #[derive(Debug)]
 pub struct SqlPlan<'a> {
     pub(super) input: SqlInput,
@@ -31,6 +30,7 @@ pub struct SqlPlan<'a> {
 }
 
 impl SqlPlan<'_> {
+    /// Returns the warnings about its statements.
     pub fn warnings(&self) -> &[String] {
         &self.judgement.warnings
     }
@@ -42,7 +42,6 @@ impl SqlPlan<'_> {
 }
 
 /// Runs SQL, and remembers its pragmas and temporary tables.
-#[doc(hidden)] // for the CLI
 #[derive(Debug)]
 pub struct SqlSession<E> {
     pub(super) endpoint: E,
@@ -57,6 +56,7 @@ pub struct SqlSession<E> {
 }
 
 impl<E: SqlEndpoint> SqlSession<E> {
+    /// Creates a session in which no pragma is set.
     pub fn new(endpoint: E) -> Self {
         let flags = Flags { release_checks_foreign_keys: endpoint.checks_foreign_keys(), changed: Vec::new() };
         Self {

@@ -14,7 +14,6 @@ const READING: &str = "foreign_key_check foreign_key_list index_info index_list 
 const WRITING: &str = "application_id auto_vacuum incremental_vacuum optimize schema_version user_version";
 
 /// Where SQL comes from. That decides about semicolons, transactions and errors.
-#[doc(hidden)] // for the CLI
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum SqlInput {

@@ -9,7 +9,7 @@ use rqchart::internal::views::ObjectExt;
 
 use super::application::Application;
 use super::writer::{Writer, check_rows};
-use super::{Outcome, Trial};
+use super::{CaseOutcome, Trial};
 use crate::act::apply::service_answers;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::{of_kind, ordinal};
@@ -61,9 +61,9 @@ impl Cases<'_> {
         !matches!((case, &self.trial.application), (Case::Application, Application::None))
     }
 
-    pub(super) async fn run(&self, case: Case) -> Result<Outcome> {
+    pub(super) async fn run(&self, case: Case) -> Result<CaseOutcome> {
         let [three, five, six] = &self.trial.sizes;
-        let skipped = |reason: &str| Ok(Outcome::Skipped(reason.to_owned()));
+        let skipped = |reason: &str| Ok(CaseOutcome::Skipped(reason.to_owned()));
         let mut options = ApplyOptions::default();
         options.allow.clone_from(&self.trial.allow);
         match case {
@@ -72,7 +72,7 @@ impl Cases<'_> {
                 let lacks_nodes = change.obstacles.iter().any(Obstacle::is_lack_of_nodes);
                 let result = self.cluster.apply(&change).await;
                 result.map_err(|error| if lacks_nodes { error.and(ON_DEMAND) } else { error })?;
-                return self.check_start(three).await.map(|()| Outcome::Passed);
+                return self.check_start(three).await.map(|()| CaseOutcome::Passed);
             }
             Case::Replication => {}
             Case::Service => {
@@ -112,7 +112,7 @@ impl Cases<'_> {
                 check_members(&self.settled().await?.seen, 3, 0)?;
             }
         }
-        self.check_rows().await.map(|()| Outcome::Passed)
+        self.check_rows().await.map(|()| CaseOutcome::Passed)
     }
 
     async fn release(&self) -> Result<Release> {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use rqchart::Manifest;
-use rqchart::internal::views::{ContainerView, PodView, items};
+use rqchart::internal::views::{ContainerView, ObjectExt as _, PodView, items};
 use serde_json::Value;
 
 use super::tls::Tls;

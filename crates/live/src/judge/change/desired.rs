@@ -88,8 +88,7 @@ impl Desired {
     }
 
     /// Takes the result of rendering some layers of values.
-    #[doc(hidden)] // for the CLI, which reports the findings itself
-    pub fn from_rendered(
+    pub(crate) fn from_rendered(
         release: &str,
         mut rendered: Rendered,
         renderer: &Renderer,
@@ -173,21 +172,20 @@ impl Desired {
 
     /// Says how a shell gets the same manifests, for the steps of another [owner](crate::Owner).
     #[must_use]
-    pub fn with_source(self, source: Source) -> Self {
+    pub(crate) fn with_source(self, source: Source) -> Self {
         Self { source, ..self }
     }
 
     /// Records where its own chart came from, as the key `chart` would say it. A later warning shows that line.
     #[must_use]
-    pub fn with_chart_source(mut self, source: &str) -> Self {
+    pub(crate) fn with_chart_source(mut self, source: &str) -> Self {
         self.chart.iter_mut().for_each(|chart| chart.source = Some(source.to_owned()));
         self
     }
 
     /// Records which presets are among its values. A later warning names them.
     #[must_use]
-    #[doc(hidden)] // for the CLI
-    pub fn with_presets(self, presets: Presets) -> Self {
+    pub(crate) fn with_presets(self, presets: Presets) -> Self {
         Self { presets, ..self }
     }
 
@@ -217,7 +215,7 @@ impl Desired {
     }
 
     /// Returns a line for each feature of the release. It is empty for an earlier revision.
-    pub fn features(&self) -> &[Line] {
+    pub(crate) fn features(&self) -> &[Line] {
         &self.features
     }
 }

@@ -12,10 +12,6 @@ use super::ids::{
 use crate::error::{Error, Obstacle, ReleaseState, Result};
 
 impl Obstacle {
-    /// The ids of the preflight checks. Some consequences of a plan are obstacles, too.
-    #[doc(hidden)] // for the CLI's tests
-    pub const CHECKS: &[&str] = super::ids::ALL;
-
     pub(crate) fn new(id: &'static str, message: String) -> Self {
         // A rejection can be allowed only for the pods and PVCs that controllers create.
         Self { id, message, can_be_allowed: id != REJECTED && Self::allowable().any(|other| other == id) }

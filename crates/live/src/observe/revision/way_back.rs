@@ -76,8 +76,7 @@ fn has_applied_own_version(revision: &Revision) -> bool {
 
 impl Revision {
     /// Returns for each revision of a history what has become of its application. `None` if it has none.
-    #[doc(hidden)] // for the CLI
-    pub fn version_records(history: &[Self]) -> Vec<Option<VersionRecord>> {
+    pub(crate) fn version_records(history: &[Self]) -> Vec<Option<VersionRecord>> {
         let mut versions = Versions::default();
         for revision in history {
             versions.add(&revision.application.versions, |_| true);

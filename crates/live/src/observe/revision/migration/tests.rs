@@ -122,6 +122,3 @@ fn a_secret_of_the_first_release_is_read() {
     let journal = revision.journal.unwrap();
     assert_eq!((journal.done, journal.steps.len(), journal.previous.len()), (2, 7, 7));
 }
-#[test] // TEMP
-#[rustfmt::skip] // TEMP
-fn temp() { let v: Value = include_str!("every_key.json").parse().unwrap(); let a = &v["journal"]["steps"][0]["actions"]; let old: Vec<Action> = serde_json::from_value(a.clone()).unwrap(); assert_eq!(serde_json::to_string(&old).unwrap(), a.to_string()); assert_eq!(read(&v.to_string()).journal.unwrap().steps[0].actions, old); } // TEMP
