@@ -12,6 +12,7 @@ pub(crate) mod model;
 pub(crate) mod order;
 mod planner;
 pub(crate) mod shell;
+pub(crate) mod stored;
 pub(crate) mod text;
 
 use schemars::JsonSchema;

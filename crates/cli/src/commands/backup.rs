@@ -4,11 +4,12 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
 use rqchart_core::internal::diagnostic::printable;
+use rqchart_live::internal::ReleaseExt as _;
 
 use crate::failure::Failure;
-use crate::live::{self, ClusterArgs, text};
+use crate::live::{ClusterArgs, text};
 use crate::verdict::Verdict;
-use crate::{output, report};
+use crate::{live, output, report};
 
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("task").required(true), after_help = "Example: rqchart backup rqdb -n db -o rqdb.sqlite")]

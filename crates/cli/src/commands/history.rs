@@ -7,16 +7,17 @@ use rqchart::Manifest;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::plan::state;
 use rqchart_core::internal::plan::SetRole;
-use rqchart_live::{Cluster, Revision, RevisionStatus, Timestamp, VersionRecord};
+use rqchart_live::internal::{Readiness, RevisionExt as _, VersionRecord};
+use rqchart_live::{Cluster, Revision, RevisionStatus, Timestamp};
 use serde::{Serialize, Serializer};
 use serde_json::json;
 
 use crate::failure::Failure;
-use crate::live::text::{self, Detail, cell};
-use crate::live::{self, ClusterArgs, Format};
+use crate::live::text::{Detail, cell};
+use crate::live::{ClusterArgs, Format, text};
 use crate::report::Width;
 use crate::verdict::Verdict;
-use crate::{output, report};
+use crate::{live, output, report};
 
 #[derive(Debug, Args)]
 pub(crate) struct HistoryArgs {
@@ -105,7 +106,8 @@ impl Row {
         let (chart, chart_source) = (revision.chart_label(), revision.chart_source().map(str::to_owned));
         let Revision { number, time, status, description, failure, .. } = revision;
         let replicas = replicas.flatten();
-        let VersionRecord { was_ready, is_given_up: given_up, .. } = version.unwrap_or_default();
+        let VersionRecord { readiness, is_given_up: given_up } = version.unwrap_or_default();
+        let was_ready = (readiness != Readiness::Unknown).then_some(readiness == Readiness::WasReady);
         Self {
             revision: number,
             time,

@@ -1,24 +1,29 @@
 //! What `apply` and `rollback` share: show a change, ask, make it, and say how to connect.
 
-use std::io::{self, IsTerminal as _};
-use std::ops::ControlFlow::{self, Break, Continue};
+use std::io;
+use std::io::IsTerminal as _;
+use std::ops::ControlFlow;
+use std::ops::ControlFlow::{Break, Continue};
 use std::path::PathBuf;
 
 use clap::Args;
 use rqchart::internal::connect;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart_core::internal::diagnostic::closest;
+use rqchart_live::internal::{
+    ApplyOptionsExt as _, ClusterExt as _, DesiredExt as _, FirstCopy, RevisionExt as _, hides_workloads,
+};
 use rqchart_live::{
-    ApplyOptions, Change, Cluster, Desired, FirstCopy, Obstacle, Problem, ProblemKind, Proposal, Revision, Status,
-    Unfinished, WorkloadStatus,
+    ApplyOptions, Change, Cluster, Desired, Obstacle, Problem, ProblemKind, Proposal, Revision, Status, Unfinished,
+    WorkloadStatus,
 };
 
 use super::question::{ask, confirm, declined, prompt};
 use super::{allow, end_bar, name_cluster};
 use crate::failure::Failure;
-use crate::output::{self, print_prose};
+use crate::output::print_prose;
 use crate::verdict::Verdict;
-use crate::{plan, report};
+use crate::{output, plan, report};
 
 pub(crate) const EXIT_CODES: &str = "If the command is interrupted, run it again.\n\n\
     Exit codes: 0 done, 1 refused by a preflight check, 2 could not run or a step has failed, 3 another tool manages the release.";
@@ -107,7 +112,7 @@ impl ChangeArgs {
         options.create_namespace = create_namespace;
         options.accept_stranded_pods = true;
         if !self.yes {
-            options.confirm = |_| ask();
+            options = options.with_confirm(|_| ask());
         }
         options
     }
@@ -298,7 +303,7 @@ async fn status(cluster: &Cluster, desired: &Desired) -> Status {
     let status = Box::pin(async { cluster.release(Some(desired.release())).await?.status().await }).await;
     let mut status = status.unwrap_or_default();
     let is_noise = |it: &Problem| match it.id {
-        ProblemKind::NotChecked => !it.hides_workloads,
+        ProblemKind::NotChecked => !hides_workloads(it),
         id => id == ProblemKind::KnownBugs,
     };
     status.problems.retain(|problem| !is_noise(problem));

@@ -39,6 +39,7 @@ use crate::error::{ErrorKind, ReleaseState, Result, permitted};
 use crate::judge::change::{self, ApplyOptions, Change, Desired, Obstacle};
 use crate::observe::revision::Revision;
 use crate::observe::revision::application::ApplicationRecord;
+use crate::observe::revision::versions::Readiness;
 use run::Run;
 
 pub use backup_stores::StoreCheck;
@@ -71,7 +72,8 @@ impl Cluster {
     /// Plans a change, and runs the preflight checks. Changes nothing.
     ///
     /// # Errors
-    /// If the release can't be read, another run is changing it, or an interrupted one must be [finished](Self::finish) first.
+    /// If the release can't be read, another run is changing it, or an interrupted one must be finished first,
+    /// which [`deploy`](Self::deploy) does.
     #[doc(alias = "preflight", alias = "dry run")]
     pub async fn prepare_apply(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
         let prepare = async {
@@ -105,24 +107,15 @@ impl Cluster {
     /// # Errors
     /// If the change has an owner or an obstacle, or the release has changed since it was planned. If a step fails, the release
     /// returns to its last working state where that is safe; the message says whether it did.
-    pub async fn apply(&self, change: &Change) -> Result<Revision> {
-        self.apply_with(change, &change.options).await
-    }
-
-    pub(super) async fn apply_with(&self, change: &Change, options: &ApplyOptions) -> Result<Revision> {
+    pub(crate) async fn apply(&self, change: &Change) -> Result<Revision> {
         let has_begun = AtomicBool::new(false);
-        let result = self.lock_and_apply(change, options, &has_begun).boxed().await;
+        let result = self.lock_and_apply(change, &has_begun).boxed().await;
         let state = if has_begun.into_inner() { ReleaseState::Unfinished } else { ReleaseState::Unchanged };
         result.map_err(|error| error.with_state(state))
     }
 
     /// A lost lock drops the work, so `has_begun` must outlive it.
-    async fn lock_and_apply(
-        &self,
-        change: &Change,
-        options: &ApplyOptions,
-        has_begun: &AtomicBool,
-    ) -> Result<Revision> {
+    async fn lock_and_apply(&self, change: &Change, has_begun: &AtomicBool) -> Result<Revision> {
         change.check_allowed()?;
         if change.options.create_namespace && self.api.get::<Namespace>(self.namespace()).await?.is_none() {
             let namespace =
@@ -136,10 +129,11 @@ impl Cluster {
         if let Some(holder) = &change.waiting_run {
             lock.ask_to_stop(holder).await?;
         }
-        lock.hold(self.apply_locked(change, options, has_begun)).await
+        lock.hold(self.apply_locked(change, has_begun)).await
     }
 
-    async fn apply_locked(&self, change: &Change, options: &ApplyOptions, has_begun: &AtomicBool) -> Result<Revision> {
+    async fn apply_locked(&self, change: &Change, has_begun: &AtomicBool) -> Result<Revision> {
+        let options = &change.options;
         // This stage begins under the lock, so it has no answer from the first plan.
         let stage = Box::pin(self.read_ahead(&change.desired)).await;
         let now = change.confirm(stage.plan_change(&change.desired, options).await?)?;
@@ -193,7 +187,7 @@ impl Cluster {
             record.note_readiness(true);
         }
         let has_worked =
-            |record: &ApplicationRecord| record.versions.get(&record.applied.checksum).was_ready == Some(true);
+            |record: &ApplicationRecord| record.versions.get(&record.applied.checksum).readiness == Readiness::WasReady;
         if has_worked(&record) && !has_worked(&revision.application) {
             revision.application = record;
             permitted(self.save_revision(&desired.release, &revision).await)?;

@@ -80,7 +80,7 @@ impl Release {
     /// # Errors
     /// If the release has no such backups, or the pod can't read them.
     #[doc(alias = "list_backups")]
-    pub async fn scheduled_copies(&self) -> Result<Vec<ScheduledCopy>> {
+    pub(crate) async fn scheduled_copies(&self) -> Result<Vec<ScheduledCopy>> {
         let cron_job = self.required_cron_job().await?;
         let listing = self.jobs().with_store(&cron_job, |store| async move { store.list().await }).await?;
         let others = listing.other_releases();
@@ -92,7 +92,7 @@ impl Release {
         }
         let own = listing.own();
         for ScheduledCopy { name, .. } in own.iter().filter(|copy| copy.is_held) {
-            self.options.step(&format!("warning: {}", held::message(name)));
+            self.options.warn(&held::message(name));
             self.options.step(&format!("  This restores it: {}", self.commands().restore_copy(name)));
             self.options.step(&format!("  This lets it go: {}", held::let_go(&self.commands(), name)));
         }
@@ -103,7 +103,7 @@ impl Release {
     ///
     /// # Errors
     /// If the release holds no backup with this name, or the store refuses.
-    pub async fn let_backup_go(&self, name: &str) -> Result<()> {
+    pub(crate) async fn let_backup_go(&self, name: &str) -> Result<()> {
         let cron_job = self.required_cron_job().await?;
         self.jobs().with_store(&cron_job, |store| async move { store.let_go(name).await }).await
     }
@@ -125,7 +125,7 @@ impl Release {
         let missing =
             || Error::refused(format!("{} has no scheduled backups: set backup.scheduled.schedule", self.name()));
         let (own, twin) = self.cron_job().await?.ok_or_else(missing)?;
-        twin.inspect(|twin| self.options.step(&format!("warning: {}", same_names(&own.name, twin))));
+        twin.inspect(|twin| self.options.warn(&same_names(&own.name, twin)));
         Ok(own)
     }
 }

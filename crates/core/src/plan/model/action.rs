@@ -1,8 +1,8 @@
 //! What a step does, as data. [`shell`](crate::plan::shell) prints it as commands; `rqchart-live` runs it through the Kubernetes API,
-//! and stores it in a cluster meanwhile. So its JSON is a stored format.
+//! and stores it in a cluster meanwhile, in the format of `plan::stored`.
 
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use serde_json::Value;
 
 use super::target::{Endpoint, HelmRelease, Manifests, ObjectRef, Pods};
@@ -10,7 +10,7 @@ use super::target::{Endpoint, HelmRelease, Manifests, ObjectRef, Pods};
 /// One action of a step. Each says when it has succeeded; the next one must not start before that.
 ///
 /// A step is idempotent: its actions can be run again from the first one, after any of them has failed or was interrupted.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(tag = "action", rename_all = "kebab-case", rename_all_fields = "camelCase")]
 #[schemars(rename = "PlanAction")]
 #[non_exhaustive]
@@ -40,7 +40,7 @@ pub enum Action {
         #[serde(skip_serializing_if = "Option::is_none")]
         helm: Option<HelmRelease>,
         /// The objects to leave out. No shell command can do that.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        #[serde(skip_serializing_if = "Vec::is_empty")]
         except: Vec<ObjectRef>,
     },
     /// Sets the number of pods. Succeeds when the API server has accepted it.
@@ -120,7 +120,7 @@ pub enum Action {
         #[serde(skip_serializing_if = "Option::is_none")]
         claim: Option<String>,
         /// The ordinals of the pods that stay, because their claims need no change.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        #[serde(skip_serializing_if = "Vec::is_empty")]
         except: Vec<u32>,
     },
     /// Removes members from the Raft cluster. Succeeds when the leader has committed each removal.
@@ -175,7 +175,7 @@ pub enum Action {
 }
 
 /// Something that holds in the cluster, or of a backup.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(tag = "is", rename_all = "kebab-case", rename_all_fields = "camelCase")]
 #[schemars(rename = "PlanCondition")]
 #[non_exhaustive]
@@ -275,7 +275,7 @@ pub enum Condition {
 }
 
 /// How manifests are tried without changing anything.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum DryRun {

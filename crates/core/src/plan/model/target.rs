@@ -1,19 +1,19 @@
 //! What actions act on: objects, pods, clusters and manifests.
 
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use super::identity::{GroupKind, HasKind};
 use super::source::Source;
 
 /// An object in the cluster. A reference without a group equals one with a group, unless that makes it another kind than Kubernetes' own.
-#[derive(Debug, Clone, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Eq, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct ObjectRef {
     /// Its kind: `StatefulSet`.
     pub kind: String,
     /// The API group of a custom resource.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
     /// Its namespace; absent for the namespace of kubectl's context, and for objects without one.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -59,7 +59,7 @@ impl std::fmt::Display for ObjectRef {
 }
 
 /// The first pods of a StatefulSet.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "PlanPods")]
 #[non_exhaustive]
 pub struct Pods {
@@ -71,7 +71,7 @@ pub struct Pods {
 }
 
 /// How to reach an rqlite cluster.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[schemars(rename = "PlanEndpoint")]
 #[non_exhaustive]
@@ -95,7 +95,7 @@ pub struct Endpoint {
 }
 
 /// The manifests of one state.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[schemars(rename = "PlanManifests")]
 #[non_exhaustive]
@@ -103,7 +103,7 @@ pub struct Manifests {
     /// Whether they are those of the old state, and not of the new one.
     pub is_old: bool,
     /// Settings that get other values, each as for `--set`.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub settings: Vec<String>,
     /// Where a shell gets them from.
     #[serde(skip)]
@@ -111,7 +111,7 @@ pub struct Manifests {
 }
 
 /// A release that Helm has installed.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct HelmRelease {
     /// Its name.

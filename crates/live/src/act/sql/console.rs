@@ -9,7 +9,7 @@ use super::endpoint::{PodTask, SqlEndpoint};
 use super::piped::{PipedInput, is_known_command};
 use super::request::missing_rows;
 use super::session::{SqlPlan, SqlSession};
-use super::step::{EXITS, Kind, SqlInput, is_dot_command, is_one_of};
+use super::statement::{EXITS, Kind, SqlInput, is_dot_command, is_one_of};
 use super::table;
 use crate::error::{Error, ErrorKind, Result};
 
@@ -25,18 +25,19 @@ const SETTINGS: [(&str, &[&str]); 6] = [
 const STDOUT: &str = "stdout";
 
 /// Where a console prints.
-#[doc(hidden)] // for the CLI
 pub trait SqlScreen {
+    /// Prints results.
     fn print(&mut self, text: &str);
+    /// Prints a warning.
     fn warn(&mut self, text: &str);
     /// Shows the warnings of a plan, and returns whether it may run.
     fn allows(&mut self, plan: &SqlPlan<'_>) -> bool;
 }
 
 /// A session with dot commands.
-#[doc(hidden)] // for the CLI
 #[derive(Debug)]
 pub struct SqlConsole<E> {
+    /// The session that runs its statements.
     pub session: SqlSession<E>,
     settings: BTreeMap<&'static str, String>,
     failed_statements: usize,
@@ -51,16 +52,19 @@ impl SqlInput {
         is_dot_command(line)
     }
 
+    /// Whether a line ends a shell.
     pub fn is_exit(line: &str) -> bool {
         is_one_of(line, EXITS)
     }
 
+    /// Whether some SQL begins a transaction, and doesn't end it.
     pub fn has_open_transaction(self, sql: &str) -> bool {
-        has_open_transaction(&self.steps(sql))
+        has_open_transaction(&self.statements(sql))
     }
 }
 
 impl<E: SqlEndpoint> SqlConsole<E> {
+    /// Creates a console with the default settings.
     pub fn new(endpoint: E) -> Self {
         let settings = SETTINGS.iter().map(|(name, values)| (*name, values[0])).chain([("output", STDOUT)]);
         Self {
@@ -108,8 +112,8 @@ impl<E: SqlEndpoint> SqlConsole<E> {
         }
         let mut failed_line = 0;
         for batch in &plan.batches {
-            let steps = &plan.steps[batch.steps.clone()];
-            let (first, last) = (steps[0].line, steps[steps.len() - 1].line);
+            let statements = &plan.statements[batch.statements.clone()];
+            let (first, last) = (statements[0].line, statements[statements.len() - 1].line);
             if self.has_bailed() {
                 break;
             }
@@ -128,31 +132,33 @@ impl<E: SqlEndpoint> SqlConsole<E> {
                 }
             };
             // A transaction that can't begin is undone, too.
-            let undoes_all = |index: &usize| batch.is_atomic || *index == 0 && steps.len() > 1;
+            let undoes_all = |index: &usize| batch.is_atomic || *index == 0 && statements.len() > 1;
             if let Some(index) = results.iter().position(|it| it["error"].is_string()).filter(undoes_all) {
                 self.print_result(&results[index], screen).await?;
                 let lines = if first < last { format!(": lines {first} to {last}") } else { String::new() };
-                screen
-                    .warn(&format!("line {} has failed, so its whole transaction is undone{lines}", steps[index].line));
+                screen.warn(&format!(
+                    "line {} has failed, so its whole transaction is undone{lines}",
+                    statements[index].line
+                ));
                 self.failed_statements += 1;
                 failed_line = last;
                 continue;
             }
-            for (step, result) in steps.iter().zip(&results) {
-                if step.kind == Kind::DotCommand {
-                    if let Err(error) = Box::pin(self.command(step.text, screen, is_nested)).await {
+            for (statement, result) in statements.iter().zip(&results) {
+                if statement.kind == Kind::DotCommand {
+                    if let Err(error) = Box::pin(self.command(statement.text, screen, is_nested)).await {
                         print_error(error, screen)?;
                         self.failed_commands += 1;
                     }
                     continue;
                 }
                 self.print_result(result, screen).await?;
-                if let Some(warning) = missing_rows(step, result) {
+                if let Some(warning) = missing_rows(statement, result) {
                     screen.warn(&warning);
                 }
                 if result["error"].is_string() {
                     self.failed_statements += 1;
-                    failed_line = step.line;
+                    failed_line = statement.line;
                 }
             }
         }

@@ -23,7 +23,8 @@ use crate::error::{Error, Obstacle, Result};
 use crate::observe::inventory::Inventory;
 use crate::observe::owner::Owner;
 use crate::observe::revision::{
-    FirstBackup, Journal, Repair, Revision, RevisionStatus, RunKind, Task, last_working_database, next_number,
+    FirstBackup, Journal, Repair, Revision, RevisionChart, RevisionStatus, RunKind, Task, last_working_database,
+    next_number,
 };
 
 /// A planned and checked change. Nothing has changed yet.
@@ -113,7 +114,7 @@ impl Change {
     /// Says where a rollback leads, and which parts change.
     pub(crate) fn describe_rollback(&self) -> Option<String> {
         let target = self.history.iter().find(|it| Some(it.number) == self.desired.intent.rollback_to())?;
-        let chart = target.chart.as_ref().map(|chart| format!(" ({}-{})", chart.name, chart.version));
+        let chart = target.chart.own().map(|chart| format!(" ({}-{})", chart.name, chart.version));
         let parts = match changed_parts(&self.plan, &self.application.record) {
             [true, true] => "the database and the application change",
             [true, false] => "only the database changes",
@@ -166,7 +167,7 @@ impl Change {
                 "the release has changed since this plan was made, so nothing was changed. Try again",
             ));
         }
-        // The caller has seen the other obstacles. But it can name the first backup after the plan.
+        // The caller has seen the other obstacles. But clients can have written since the plan, which forbids a first backup.
         let is_new =
             now.first_backup != self.first_backup || now.options.first_copy.is_some() && now.first_backup.is_none();
         now.obstacles.retain(|it| is_new && [BACKUP_NOT_LOADED, UPLOAD_LOST].contains(&it.id));
@@ -200,8 +201,8 @@ impl Change {
                     .is_some_and(|next| next.has_same_hooks(&last.application.applied))
                 && self.plan.steps.is_empty()
                 && self.desired.is_stored_in(last)
-                && self.desired.presets.as_ref().zip(last.presets.as_ref()).is_none_or(|(new, old)| new == old)
-                && match (&self.desired.chart, &last.chart) {
+                && !self.desired.presets.contradicts(&last.presets)
+                && match (self.desired.chart.as_ref(), last.chart.own()) {
                     (Some(new), Some(old)) => new.is_recorded_by(old),
                     (new, old) => new == old,
                 }
@@ -249,9 +250,9 @@ impl Change {
             objects: self.desired.objects.iter().map(|manifest| manifest.object.clone()).collect(),
             hooks: self.desired.hooks.iter().map(|manifest| manifest.object.clone()).collect(),
             application: self.application.record.clone(),
-            released_pending_hooks: None,
+            inert_hooks: Vec::new(),
             deletion: None,
-            chart: self.desired.chart.clone(),
+            chart: RevisionChart::new(self.desired.chart.clone()),
             journal: Some(Journal {
                 application_from: has_application.then_some(database_steps),
                 is_atomic: self.options.atomic && has_application,

@@ -3,27 +3,27 @@
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::take_hooks;
 use rqchart::values::{Layer, merge};
-use rqchart::{Application, Chart, Findings, Input, Manifest, Manifests, Operation, Rendered, Renderer, Target};
-use rqchart_core::internal::features::{self, Line};
-use rqchart_core::internal::remove_chart_key;
+use rqchart::{Application, Findings, Input, Manifest, Manifests, Operation, Rendered, Renderer, Target};
+use rqchart_core::internal::features::Line;
+use rqchart_core::internal::{features, remove_chart_key};
 use rqchart_core::plan::Source;
 use serde_json::Value;
 
 use super::intent::{Intent, Part, Rollback};
 use crate::error::{Error, Result};
-use crate::observe::revision::application::{self, KeptSize};
-use crate::observe::revision::{Revision, StoredChart};
+use crate::observe::revision::application::KeptSize;
+use crate::observe::revision::{OwnChart, Presets, Revision, application};
 
 /// The desired state of a release. `Debug` doesn't show its values.
 #[derive(Clone)]
 pub struct Desired {
     pub(crate) release: String,
     pub(crate) values: Value,
-    pub(crate) presets: Option<Vec<String>>,
+    pub(crate) presets: Presets,
     pub(crate) objects: Vec<Manifest>,
     pub(crate) hooks: Vec<Manifest>,
     pub(crate) intent: Intent,
-    pub(crate) chart: Option<StoredChart>,
+    pub(crate) chart: Option<OwnChart>,
     pub(crate) source: Source,
     /// The volumes that are larger than its revision says.
     pub(crate) kept_sizes: Vec<KeptSize>,
@@ -42,7 +42,7 @@ impl Desired {
     /// Renders and checks a release as `rqchart apply` does. Its revision stores the values and the chart.
     ///
     /// # Errors
-    /// If the chart is broken, or the values are invalid. [`source`](std::error::Error::source) has the [`rqchart::Error`] or the [`Findings`].
+    /// If the chart is broken, or the values are invalid. [`Error::findings`] says what is wrong with the values.
     ///
     /// # Example
     ///
@@ -84,41 +84,29 @@ impl Desired {
     ) -> Result<Self> {
         let input = Input { renderer, target, values: &renderer.merge(layers) };
         let rendered = input.run_with(Operation::Lint, application);
-        let rendered = rendered.map_err(|error| Error::refused(error.to_string()).with_source(error))?;
+        let rendered = rendered.map_err(|error| Error::refused(error.to_string()))?;
         Self::from_rendered(&target.name, rendered, renderer, layers)
     }
 
     /// Takes the result of rendering some layers of values.
-    #[doc(hidden)] // for the CLI, which reports the findings itself
-    pub fn from_rendered(
+    pub(crate) fn from_rendered(
         release: &str,
         mut rendered: Rendered,
         renderer: &Renderer,
         layers: &[Layer<'_>],
     ) -> Result<Self> {
         let notes = rendered.notes.take();
-        let manifests =
-            rendered.into_manifests().map_err(|findings| Error::refused(findings.to_string()).with_source(findings))?;
-        let desired = Self { notes, ..Self::from_manifests(release, &manifests, renderer.merge(layers).into_values()) };
-        Ok(desired.with_chart(renderer.chart(), merge(layers).values()))
+        let manifests = rendered.into_manifests().map_err(Error::invalid_values)?;
+        let desired = Self::from_manifests(release, &manifests, renderer.merge(layers).into_values());
+        let chart = OwnChart::new(renderer.chart(), &desired.values, merge(layers).values());
+        Ok(Self { chart, notes, ..desired })
     }
 
-    /// Takes the manifests that were rendered for a release. `values` are only stored in the revision.
-    ///
-    /// Prefer [`render`](Self::render). This function can't tell the user's values from the chart's, and stores a chart only up to
-    /// 256 KiB. [`with_chart`](Self::with_chart) corrects both.
-    #[deprecated(note = "use `Desired::render`")]
-    pub fn new(release: &str, manifests: &Manifests, values: Value) -> Self {
-        Self::from_manifests(release, manifests, values)
-    }
-
+    /// Takes the manifests that were rendered for a release. Its revision stores the values, but no chart.
     pub(crate) fn from_manifests(release: &str, manifests: &Manifests, mut values: Value) -> Self {
         // The revision has the chart itself, and must work without its source.
         remove_chart_key(&mut values);
-        // A large chart may not fit into the Secret of a program that has worked without storing it.
-        let chart = manifests.own_chart().and_then(|chart| StoredChart::new(chart, &values, &values));
         Self {
-            chart: chart.filter(|chart| chart.bytes() <= 256 << 10),
             features: features::describe(&manifests.topology),
             warnings: manifests.warnings.clone(),
             ..Self::from_objects(release, manifests.objects(), values)
@@ -130,7 +118,7 @@ impl Desired {
         Self {
             release: release.to_owned(),
             values,
-            presets: None,
+            presets: Presets::Unknown,
             hooks: take_hooks(&mut objects),
             intent: Intent::Apply { forces_hooks: false },
             objects,
@@ -146,10 +134,10 @@ impl Desired {
     pub(crate) fn for_rollback(release: &str, revision: &Revision) -> Self {
         let desired =
             Self::from_objects(release, [revision.objects(), revision.hooks()].concat(), revision.values.clone());
-        let has_hooks = !revision.hooks.is_empty();
-        let rollback = Rollback { to: revision.number, part: Part::Release, has_hooks, keeps_sizes: false };
+        let runs_hooks = !revision.hooks.is_empty();
+        let rollback = Rollback { to: revision.number, part: Part::Release, runs_hooks, keeps_sizes: false };
         let kept_sizes = revision.application.kept_sizes.clone();
-        let (chart, presets) = (revision.chart.clone(), revision.presets.clone());
+        let (chart, presets) = (revision.chart.own().cloned(), revision.presets.clone());
         Self { intent: Intent::Rollback(rollback), chart, presets, kept_sizes, ..desired }
     }
 
@@ -170,7 +158,7 @@ impl Desired {
         application::checksum(&self.objects, &self.hooks)
     }
 
-    /// Whether a revision has left this application to a later run, as the repairs of e726374 do.
+    /// Whether a revision has left this application to a later run, as a stored repair can.
     pub(crate) fn is_missing_after(&self, revision: &Revision) -> bool {
         !self.is_paused() && revision.application.applied.checksum != self.application_checksum()
     }
@@ -185,29 +173,20 @@ impl Desired {
 
     /// Says how a shell gets the same manifests, for the steps of another [owner](crate::Owner).
     #[must_use]
-    pub fn with_source(self, source: Source) -> Self {
+    pub(crate) fn with_source(self, source: Source) -> Self {
         Self { source, ..self }
-    }
-
-    /// Says which chart has rendered the manifests, so that [`Cluster::current_values`](crate::Cluster::current_values) returns it later.
-    ///
-    /// `given` are the values without those of the chart's `values.yaml`: the result of [`rqchart::values::merge()`] for the same layers.
-    #[must_use]
-    pub fn with_chart(self, chart: &Chart, given: &Value) -> Self {
-        Self { chart: StoredChart::new(chart, &self.values, given), ..self }
     }
 
     /// Records where its own chart came from, as the key `chart` would say it. A later warning shows that line.
     #[must_use]
-    pub fn with_chart_source(mut self, source: &str) -> Self {
+    pub(crate) fn with_chart_source(mut self, source: &str) -> Self {
         self.chart.iter_mut().for_each(|chart| chart.source = Some(source.to_owned()));
         self
     }
 
     /// Records which presets are among its values. A later warning names them.
     #[must_use]
-    #[doc(hidden)] // for the CLI
-    pub fn with_presets(self, presets: Option<Vec<String>>) -> Self {
+    pub(crate) fn with_presets(self, presets: Presets) -> Self {
         Self { presets, ..self }
     }
 
@@ -237,7 +216,7 @@ impl Desired {
     }
 
     /// Returns a line for each feature of the release. It is empty for an earlier revision.
-    pub fn features(&self) -> &[Line] {
+    pub(crate) fn features(&self) -> &[Line] {
         &self.features
     }
 }

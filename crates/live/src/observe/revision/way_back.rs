@@ -4,7 +4,7 @@ use rqchart::Manifest;
 use rqchart::internal::objects::ManifestExt as _;
 
 use super::application::checksum;
-use super::versions::{VersionRecord, Versions};
+use super::versions::{Readiness, VersionRecord, Versions};
 use super::{Revision, RevisionStatus};
 
 /// The revisions of a release, the oldest first, with the records of their versions.
@@ -42,7 +42,10 @@ impl<'a> WayBack<'a> {
 
     /// Without a record, a version has worked if its revision has succeeded.
     pub(crate) fn last_working_before(&self, number: u32) -> Option<&'a Revision> {
-        self.candidates(number).find(|it| self.record(it).was_ready.unwrap_or(it.status == RevisionStatus::Succeeded))
+        self.candidates(number).find(|it| match self.record(it).readiness {
+            Readiness::Unknown => it.status == RevisionStatus::Succeeded,
+            readiness => readiness == Readiness::WasReady,
+        })
     }
 
     pub(crate) fn record(&self, revision: &Revision) -> VersionRecord {
@@ -74,8 +77,7 @@ fn has_applied_own_version(revision: &Revision) -> bool {
 
 impl Revision {
     /// Returns for each revision of a history what has become of its application. `None` if it has none.
-    #[doc(hidden)] // for the CLI
-    pub fn version_records(history: &[Self]) -> Vec<Option<VersionRecord>> {
+    pub(crate) fn version_records(history: &[Self]) -> Vec<Option<VersionRecord>> {
         let mut versions = Versions::default();
         for revision in history {
             versions.add(&revision.application.versions, |_| true);

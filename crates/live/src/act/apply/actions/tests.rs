@@ -1,5 +1,6 @@
 //! `Action` and `Condition` are `non_exhaustive`, so the compiler can't demand an arm for a new variant. This test does.
 
+use rqchart_core::internal::Storable as _;
 use rqchart_core::plan::{Action, Condition};
 use serde_json::{Value, json};
 
@@ -41,7 +42,7 @@ async fn each_action_and_condition_is_run_and_has_its_rbac_permissions() {
     let options = ApplyOptions::default();
     let mut run = Run::new(&cluster, "a", &options, examples(&[RevisionStatus::Unfinished]).remove(0), Vec::new());
     let mut is_run = async |action: &Value| {
-        let action: Action = serde_json::from_value(action.clone()).unwrap();
+        let action = Action::load(serde_json::from_value(action.clone()).unwrap());
         assert!(action_permissions(&action, &[]).is_some(), "the RBAC permissions of {action:?} are unknown");
         let error = Box::pin(run.act(&action, "")).await.err().map(|error| error.to_string()).unwrap_or_default();
         !error.starts_with(UNKNOWN_ACTION) && !error.starts_with(UNKNOWN_CONDITION)
