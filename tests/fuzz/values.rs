@@ -89,7 +89,7 @@ pub(crate) fn render(_: &[u8], [text, ..]: [&str; 4]) {
 
 /// Converted values of the official chart can be read.
 pub(crate) fn import(_: &[u8], [text, ..]: [&str; 4]) {
-    if let Ok(imported) = helm::convert(&read(text)) {
+    if let Ok(imported) = helm::convert(&read(text), None) {
         assert_eq!(read(&imported.values("rqchart import")).findings(), []);
     }
 }

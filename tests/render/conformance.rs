@@ -11,6 +11,7 @@ use k8s_openapi::api::networking::v1::{Ingress, NetworkPolicy};
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
 use k8s_openapi::api::rbac::v1::ClusterRole;
 use rqchart::Manifest;
+use rqchart::internal::objects;
 use rqchart_core::internal::kinds;
 use rqchart_core::internal::topology::OPTIONAL_APIS;
 use rqchart_tests::programs;
@@ -80,7 +81,7 @@ fn lost(value: &Value, copy: &Value, at: &str) -> Vec<String> {
 fn objects_have_no_unknown_fields() {
     let mut kinds = BTreeSet::new();
     for case in golden::cases() {
-        for manifest in rqchart::internal::objects::parse(&case.render().documents).unwrap() {
+        for manifest in objects::parse(&case.render().documents).unwrap() {
             let name = format!("{}: {}", case.name, manifest.kind);
             assert_eq!(mismatches(&manifest), Vec::<String>::new(), "{name} {}", manifest.name);
             kinds.insert((manifest.text("/apiVersion").unwrap().to_owned(), manifest.kind));

@@ -8,7 +8,9 @@ use std::path::{Path, PathBuf};
 use std::{fs, thread};
 
 use rqchart::internal::chart;
+use rqchart::internal::objects;
 use rqchart::internal::objects::ManifestExt as _;
+use rqchart::internal::parts::Parts;
 use rqchart::{Chart, Rendered};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::settings::ApiVersion;
@@ -187,8 +189,8 @@ fn rendering_is_reproducible() {
 #[test]
 fn no_object_of_the_built_in_chart_counts_as_the_application() {
     for case in cases() {
-        let objects = rqchart::internal::objects::parse(&case.render().documents).unwrap();
-        let mut application = rqchart::internal::parts::Parts::read(&objects).application;
+        let objects = objects::parse(&case.render().documents).unwrap();
+        let mut application = Parts::read(&objects).application;
         application.retain(|object| !object.is_extra());
         assert!(application.is_empty(), "{}: {application:?}", case.name);
     }

@@ -2,6 +2,7 @@
 
 use rqchart::plan::plan;
 use rqchart::{Manifest, Target, render};
+use rqchart_core::internal::plan::direct_text;
 use rqchart_core::plan::{Fate, Plan, Sources};
 use serde_json::{Value, json};
 
@@ -39,6 +40,6 @@ fn a_kind_that_moves_to_another_group_is_deleted_in_the_old_one() {
         .map(|version| release(version, "IngressRoute", "web", &json!({ "routes": [] })));
     let plan = plan(&old, &new, &Sources::default());
     assert!(commands(&plan).contains("delete -n db ingressroute.traefik.containo.us/web "), "{}", commands(&plan));
-    assert!(rqchart_core::internal::plan::direct_text(&plan).contains("+ IngressRoute.traefik.io/web"));
+    assert!(direct_text(&plan).contains("+ IngressRoute.traefik.io/web"));
     assert_eq!(serde_json::to_value(&plan).unwrap()["objects"][0]["group"], "traefik.io");
 }

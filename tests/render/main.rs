@@ -35,6 +35,7 @@ mod templates;
 
 use std::sync::LazyLock;
 
+use rqchart::internal::objects;
 use rqchart::{Chart, Manifest, Rendered, Renderer};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_tests::cache::Cache;
@@ -59,6 +60,6 @@ fn objects(values: &Value) -> Option<Vec<Manifest>> {
     KNOWN.get(values, || {
         rqchart_core::schema::read(values).ok()?;
         let documents = render(values, &release("shop", "default")).documents;
-        (!documents.is_empty()).then(|| rqchart::internal::objects::parse(&documents).unwrap())
+        (!documents.is_empty()).then(|| objects::parse(&documents).unwrap())
     })
 }

@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use rqchart::Manifest;
 use rqchart::internal::chart::embedded_file;
+use rqchart::internal::import::manifests::convert;
+use rqchart::internal::objects;
 use rqchart_core::internal::metrics::METRICS;
 use rqchart_core::internal::topology::ALERTS;
 use rqchart_core::settings::AlertName;
@@ -31,7 +33,7 @@ fn with_all_features(disabled: &[AlertName]) -> Vec<Manifest> {
         "extraArgs": ["-auto-backup=/etc/backup.json"],
         "tls": { "node": { "issuer": { "name": "ca" } } },
     });
-    rqchart::internal::objects::parse(&render(&values, &release("rqdb", "default")).documents).unwrap()
+    objects::parse(&render(&values, &release("rqdb", "default")).documents).unwrap()
 }
 
 /// Returns all alerts.
@@ -67,7 +69,7 @@ fn each_alert_is_disabled_by_its_own_name_only() {
 #[test]
 fn an_import_finds_the_disabled_alerts() {
     let disabled = [AlertName::RqliteCapacityLow, AlertName::RqliteCertificateExpiring];
-    let imported = rqchart::internal::import::manifests::convert(&with_all_features(&disabled), None).unwrap();
+    let imported = convert(&with_all_features(&disabled), None).unwrap();
     assert_eq!(imported.values["metrics"]["alerts"]["disabled"], json!(disabled));
 }
 

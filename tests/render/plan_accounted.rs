@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use rqchart::Manifest;
+use rqchart::internal::chart::archive;
 use rqchart::internal::objects;
 use rqchart::plan::{Plan, PlanVerdict, Sources, plan};
 use rqchart_tests::sample::sample;
@@ -192,7 +193,7 @@ fn a_finding_counts_only_if_it_is_new() {
 /// Returns the default manifests with the scripts of a released chart.
 fn with_scripts_of(commit: &str) -> Vec<Manifest> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../crates/cli/released_charts/{commit}.tgz"));
-    let chart = rqchart::internal::chart::archive::unpack(&std::fs::read(path).unwrap()).unwrap();
+    let chart = archive::unpack(&std::fs::read(path).unwrap()).unwrap();
     let mut objects = manifests([&None, &None]);
     let files = &mut objects.iter_mut().find(|it| it.name == "a-scripts").unwrap().object["data"];
     files.as_object_mut().unwrap().retain(|name, _| name == "cluster.env");

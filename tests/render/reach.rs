@@ -6,6 +6,7 @@ use k8s_openapi::api::core::v1::PodTemplateSpec;
 use k8s_openapi::api::networking::v1::{NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+use rqchart::internal::objects;
 use rqchart_tests::sample::sample;
 use serde_json::json;
 
@@ -20,7 +21,7 @@ struct Network {
 impl Network {
     /// Returns `None` if there is no policy.
     fn read(documents: &[rqchart::Document]) -> Option<Self> {
-        let manifests = rqchart::internal::objects::parse(documents).unwrap();
+        let manifests = objects::parse(documents).unwrap();
         let policy = manifests.iter().find(|manifest| manifest.kind == "NetworkPolicy")?;
         let pods = manifests.iter().filter_map(|manifest| {
             let template = manifest.pod_template()?;

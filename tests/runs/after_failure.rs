@@ -1,5 +1,6 @@
 //! What the next command does after the application has failed. `sequences` checks the general rules.
 
+use rqchart::internal::plan;
 use rqchart_live::internal::{ClusterExt as _, ReleaseExt as _};
 use rqchart_tests::sample::sample;
 use serde_json::{Value, json};
@@ -75,8 +76,7 @@ fn reused_values_have_the_new_database_and_the_applied_application() {
                 let values = Box::pin(person.cluster.current_values("rqdb")).await.unwrap().values;
                 let reused = rqchart::render(values, &rqchart::Target::new("rqdb", "default")).unwrap().objects();
                 let expected = desired(&format!("--app {version} --set {setting}"));
-                let changes =
-                    rqchart::internal::plan::differences(&reused, &[expected.objects(), expected.hooks()].concat());
+                let changes = plan::differences(&reused, &[expected.objects(), expected.hooks()].concat());
                 assert!(changes.is_empty(), "{job} {setting}: {changes:?}");
             });
         }

@@ -113,18 +113,6 @@ fn a_deletion_names_it() {
 }
 
 #[test]
-fn keep_clients_away_lasts_until_a_restore_or_another_change() {
-    for (line, table) in [("apply", ""), ("restore --from FILE", "file")] {
-        in_namespace(async |server, person| {
-            person.ok("apply --keep-clients-away").await;
-            assert_eq!(server.database_of_clients(), None);
-            person.ok(line).await;
-            assert!(has_table(server, table), "{line}");
-        });
-    }
-}
-
-#[test]
 fn an_upload_that_restore_loads_is_not_overwritten_unasked() {
     in_namespace(async |server, person| {
         let store = |key| format!("--set {key}.s3.bucket=copies,{key}.s3.path=db.gz");

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
+use rqchart_core::internal::plan::direct_text;
 use rqchart_live::RevisionStatus::{Reverted, Succeeded};
 use rqchart_live::internal::ClusterExt as _;
 use rqchart_tests::sample::sample;
@@ -121,7 +122,9 @@ fn a_rollback_that_the_database_stops_names_the_way_for_the_application() {
 fn the_application_waits_for_an_unfinished_restore() {
     with_application(async |server, person| {
         person.ok("apply --app 2").await;
-        person.ok("apply --app 2 --keep-clients-away --set revision=a").await;
+        let metadata = json!({ "annotations": { "rqchart/closed-by": "restore" } });
+        let spec = json!({ "selector": { "rqchart/closed": "awaiting-data" } });
+        server.patch("services/rqdb-client", json!({ "metadata": metadata, "spec": spec }));
         person.fails("rollback 1 --application", "hasn't finished").await;
         assert!(server.running().unwrap() == "2" && server.closure().is_some());
     });
@@ -400,10 +403,7 @@ fn a_plan_says_that_a_deployment_stops_if_its_pods_cannot_run_side_by_side() {
         objects[1]["spec"]["strategy"] = json!({ "type": "Recreate" });
         let flags: Vec<_> = objects.iter().map(|object| format!("--object {object}")).collect();
         let change = Box::pin(person.cluster.prepare_apply(&desired(&flags.join(" ")), &person.options(""))).await;
-        let plan = rqchart_core::internal::plan::direct_text(&change.unwrap().plan)
-            .split_whitespace()
-            .collect::<Vec<_>>()
-            .join(" ");
+        let plan = direct_text(&change.unwrap().plan).split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(plan.contains("It stops until its new pods are ready") && !plan.contains("web-next"), "{plan}");
     });
 }

@@ -20,4 +20,5 @@ mod released;
 mod requests;
 mod sequences;
 mod server;
+mod snippets;
 mod workloads;

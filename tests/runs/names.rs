@@ -6,6 +6,8 @@ use proptest::prelude::Strategy as _;
 use proptest::sample::select;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
+use rqchart::internal::connect;
+use rqchart::internal::connect::backup_test;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::plan::{Plan, Sources, plan};
 use rqchart::values::Layer;
@@ -103,8 +105,8 @@ fn offline(names: &Names) -> Vec<String> {
     let all = |desired: &Desired| -> Vec<Manifest> { [desired.objects(), desired.hooks()].concat() };
     let first = names.render(VALUES, "1", "replicas=3");
     let mut lines: Vec<_> = first.warnings().iter().map(|it| format!("{} {}", it.code, it.message)).collect();
-    lines.extend(rqchart::internal::connect::address(first.objects()));
-    lines.extend(rqchart::internal::connect::backup_test(first.objects()));
+    lines.extend(connect::address(first.objects()));
+    lines.extend(backup_test(first.objects()));
     let workloads: Vec<_> = all(&first).into_iter().filter(|it| it.is_extra() && it.pod_template().is_some()).collect();
     lines.extend(
         rqchart::internal::requirements::find(&workloads).iter().map(|it| format!("{} {:?}", it.kind, it.keys)),

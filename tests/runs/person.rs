@@ -207,7 +207,6 @@ impl Person {
         options.allow = arguments(line, "--allow").map(str::to_owned).collect();
         options.accept_stranded_pods = true;
         options.take_over = line.contains("--take-over");
-        options.keep_clients_away = line.contains("--keep-clients-away");
         [options.wait, options.atomic, options.no_hooks, options.back_up_before_hooks] =
             ["--wait", "--atomic", "--no-hooks", "--backup-dir"].map(|flag| line.contains(flag));
         options.wait_for_jobs = line.contains("--wait-for-jobs");

@@ -5,7 +5,7 @@ use crate::start::{Way, expected, start};
 use crate::{Test, tests};
 
 const THREE: &[&str] = &["rqdb-0", "rqdb-1", "rqdb-2"];
-/// Never change the name or the text of the mark: disks have it since dab6869.
+/// Never change the name or the text of the mark: disks have it.
 const MARK: &str = "data/rqchart-owner";
 const HOME: &str = "rqdb.rqdb-headless.shop\n";
 const REMOVED: &str = "Connected to http://rqdb:4001\nbye~\n";

@@ -1,5 +1,6 @@
 //! Renders values with the embedded chart.
 
+use rqchart::internal::objects;
 use rqchart::{Chart, Manifest, Renderer};
 use rqchart_core::release::{KubeVersion, Release};
 use serde_json::{Value, json};
@@ -13,7 +14,7 @@ pub fn render(values: &Value) -> Vec<Manifest> {
     let release = Release::new("rqdb", "default", chart.info().clone(), KubeVersion::DEFAULT).unwrap();
     let rendering = Renderer::new(chart).unwrap().run(rqchart::Operation::Lint, values, &release).unwrap();
     assert!(!rendering.documents.is_empty(), "{:?}", rendering.findings);
-    rqchart::internal::objects::parse(&rendering.documents).unwrap()
+    objects::parse(&rendering.documents).unwrap()
 }
 
 /// Returns one of the objects. Panics if it is missing.

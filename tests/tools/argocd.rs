@@ -4,6 +4,7 @@
 use std::path::Path;
 use std::process::Output;
 
+use rqchart::internal::objects;
 use rqchart_tests::manual::yaml_with;
 use serde_json::Value;
 
@@ -12,7 +13,7 @@ use crate::documented::{PAGE, command, files, stdout, template, write};
 const PLUGIN: &str = include_str!("../../examples/argocd-plugin/plugin.yaml");
 
 fn object(text: &str) -> Value {
-    rqchart::internal::objects::parse_text("", text).unwrap().remove(0).object
+    objects::parse_text("", text).unwrap().remove(0).object
 }
 
 /// Runs the command at a JSON pointer of the plugin's `spec`.

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};
 
+use rqchart::internal::objects;
 use rqchart_tests::manual::documented;
 use rqchart_tests::programs::{self, rqchart_folder};
 use serde_json::Value;
@@ -51,8 +52,7 @@ pub fn template(folder: &Path, arguments: &[&str]) -> String {
 
 /// Returns the objects in a text, sorted, because each tool has its own order.
 pub fn objects(text: &str) -> Vec<String> {
-    let manifests =
-        rqchart::internal::objects::parse_text("", text).unwrap_or_else(|findings| panic!("{findings:?}\n{text}"));
+    let manifests = objects::parse_text("", text).unwrap_or_else(|findings| panic!("{findings:?}\n{text}"));
     let mut objects: Vec<_> = manifests.into_iter().map(|manifest| sorted(manifest.object).to_string()).collect();
     objects.sort();
     objects

@@ -5,6 +5,7 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::process::Command;
 
+use rqchart::internal::chart::archive;
 use rqchart::{Target, render};
 use rqchart_tests::api_server::ApiServer;
 use rqchart_tests::programs::{self, rqchart_folder};
@@ -73,7 +74,7 @@ fn copies_in_a_bucket_are_listed_and_read_with_rclone() {
     // Running releases can have these scripts, which lack store.sh.
     for commit in ["06189c1", "2432175", "dab6869"] {
         let archive = format!("{}/../crates/cli/released_charts/{commit}.tgz", env!("CARGO_MANIFEST_DIR"));
-        list_and_read(&rqchart::internal::chart::archive::unpack(&fs::read(archive).unwrap()).unwrap());
+        list_and_read(&archive::unpack(&fs::read(archive).unwrap()).unwrap());
     }
 }
 

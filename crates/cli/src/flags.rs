@@ -12,7 +12,7 @@ pub(crate) use findings::FindingArgs;
 #[cfg(feature = "live")]
 pub(crate) use findings::finding_ids;
 
-/// Sources of values, from the lowest to the highest: preset, link, files, --set-json, --set, --set-string, --set-file, --set-literal.
+// Sources of values, from the lowest to the highest: preset, link, files, --set-json, --set, --set-string, --set-file, --set-literal.
 #[derive(Debug, Clone, Default, Args)]
 #[command(next_help_heading = "Values")]
 pub(crate) struct ValueArgs {
@@ -51,7 +51,7 @@ impl ValueArgs {
     }
 }
 
-/// The release.
+// The release.
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Release")]
 pub(crate) struct ReleaseArgs {
@@ -62,7 +62,7 @@ pub(crate) struct ReleaseArgs {
     pub(crate) place: PlaceArgs,
 }
 
-/// The cluster and the chart.
+// The cluster and the chart.
 #[derive(Debug, Clone, Default, Args)]
 #[command(next_help_heading = "Release")]
 pub(crate) struct PlaceArgs {
@@ -80,7 +80,7 @@ pub(crate) struct PlaceArgs {
     pub(crate) chart: ChartArgs,
 }
 
-/// The chart, and how registries are reached.
+// The chart, and how registries are reached.
 #[derive(Debug, Clone, Default, Args)]
 pub(crate) struct ChartArgs {
     #[arg(help = "Folder, archive or oci://HOST/PATH:VERSION of a chart to use instead of the built-in one")]
@@ -106,7 +106,7 @@ impl ChartArgs {
     }
 }
 
-/// The cluster, as kubectl chooses it.
+// The cluster, as kubectl chooses it.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Cluster")]
 pub(crate) struct ContextArgs {

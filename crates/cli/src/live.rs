@@ -29,7 +29,7 @@ pub(crate) use signals::until_interrupted;
 /// The variable with the password for `--user`.
 const PASSWORD: &str = "RQLITE_PASSWORD";
 
-/// A release in a cluster.
+// A release in a cluster.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Cluster")]
 pub(crate) struct ClusterArgs {
@@ -40,7 +40,7 @@ pub(crate) struct ClusterArgs {
     connection: ConnectionArgs,
 }
 
-/// A namespace in a cluster.
+// A namespace in a cluster.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Cluster")]
 pub(crate) struct ConnectionArgs {

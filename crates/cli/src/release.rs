@@ -163,7 +163,7 @@ impl ReleaseInput<'_> {
     fn run_on(&self, operation: Operation, values: &Merged<'_>) -> Result<Rendered, Failure> {
         let input = Input { renderer: &self.renderer, target: &self.target, values };
         if let Some(mistake) = &self.mistake {
-            return Ok(input.without_chart(mistake)?);
+            return Ok(input.without_chart(mistake));
         }
         let link_findings = self.sources.link_findings(values, self.chart());
         if let Some(finding) = link_findings.iter().find(|it| it.is_error()).cloned() {
@@ -175,7 +175,7 @@ impl ReleaseInput<'_> {
         if self.chart_source.is_none() {
             suggest_import(&mut rendered.findings);
         }
-        rendered.findings.extend(link_findings.into_iter());
+        rendered.findings.extend(link_findings);
         rendered.findings.extend(self.sources.pipe_findings());
         Ok(rendered)
     }

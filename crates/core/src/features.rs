@@ -18,7 +18,6 @@ pub use table::{FEATURES, WITHOUT_FEATURE};
 /// Something that a release has or lacks, and that can interact with other features.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Feature {
     /// The id, such as `init-sql`.
     pub name: &'static str,
@@ -63,7 +62,6 @@ struct Statement {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[schemars(rename = "FeatureLine")]
-#[non_exhaustive]
 pub struct Line {
     /// The id of the feature that it is about, or `capacity`.
     pub feature: &'static str,

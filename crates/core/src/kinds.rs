@@ -4,7 +4,6 @@
 //! render them.
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ObjectKind {
     /// The name in manifests, such as `StatefulSet`.
     pub name: &'static str,

@@ -92,7 +92,6 @@ pub(crate) struct Pod {
     /// Whether the pod is a seed: seeds start a new cluster together, and joining pods contact them.
     pub(crate) seed: bool,
     /// Whether the pod can start a new cluster: the first seed does, after all seeds have notified it.
-    #[doc(alias = "bootstrap")]
     pub(crate) may_found: bool,
     /// The node on which the pod is drawn.
     pub(crate) node: String,
@@ -180,7 +179,6 @@ pub(crate) enum Selects {
 /// A disruption budget, with Kubernetes' field names.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[doc(alias("PDB", "PodDisruptionBudget"))]
 pub(crate) struct Budget {
     /// How many pods may be unavailable.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -209,16 +207,16 @@ impl Picture {
     ///
     /// ```
     /// # use rqchart_core::release::{ChartInfo, KubeVersion, Release};
-    /// # use rqchart_core::{picture::{Picture, PodRole}, schema, topology::Topology};
+    /// # use rqchart_core::{picture::Picture, schema, topology::Topology};
     /// # let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
     /// # let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
     /// let values = schema::read(&serde_json::json!({ "replicas": 3, "readers": { "replicas": 1 } })).unwrap();
-    /// let picture = Picture::of(&Topology::from_values(values, &release));
-    /// let [voters, readers] = &picture.sets[..] else { panic!() };
-    /// assert!(voters.pods[0].may_found && voters.pods[2].seed && !voters.pods[2].may_found);
-    /// assert_eq!((voters.pods[1].zone.as_str(), voters.pods[1].node.as_str()), ("b", "b1"));
-    /// assert_eq!(voters.pods[0].volumes[0].name, "data-rqdb-0");
-    /// assert_eq!(readers.pods[0].role, PodRole::Reader);
+    /// let picture = serde_json::json!(Picture::of(&Topology::from_values(values, &release)));
+    /// let (voters, readers) = (&picture["sets"][0]["pods"], &picture["sets"][1]["pods"]);
+    /// assert_eq!([&voters[0]["mayFound"], &voters[2]["seed"], &voters[2]["mayFound"]], [true, true, false]);
+    /// assert_eq!([&voters[1]["zone"], &voters[1]["node"]], ["b", "b1"]);
+    /// assert_eq!(voters[0]["volumes"][0]["name"], "data-rqdb-0");
+    /// assert_eq!(readers[0]["role"], "reader");
     /// ```
     pub fn of(topology: &Topology) -> Self {
         let sets: Vec<_> = pod_sets(topology).map(|(role, set)| Set::new(role, set, &topology.names.volume)).collect();

@@ -67,7 +67,7 @@ fn explain(json: &Value) -> Vec<Finding> {
     if findings.is_empty() {
         // This is a bug, which the property test looks for. Even then, invalid values must not be rendered.
         let message = "these values are refused for an unknown reason";
-        findings.push(Finding::error(Code::InvalidValue, "", message).into());
+        findings.push(Finding::error(Code::InvalidValue, "", message));
     }
     findings
 }

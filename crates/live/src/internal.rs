@@ -4,6 +4,7 @@
 
 use std::path::{Path, PathBuf};
 
+use rqchart::internal::chart::OciReference;
 use rqchart::values::Layer;
 use rqchart::{Manifest, Rendered, Renderer};
 use rqchart_core::internal::features::Line;
@@ -13,8 +14,8 @@ use serde_json::Value;
 
 use crate::error::Result;
 use crate::{
-    ApplyOptions, Change, Cluster, Comparison, Desired, Problem, Recovery, Release, Restore, Revision, Status,
-    Unfinished,
+    ApplyOptions, Change, Cluster, Comparison, Desired, Problem, Recovery, Registries, Release, Restore, Revision,
+    Status, Unfinished,
 };
 
 pub use crate::act::apply::{CurrentValues, StoreCheck};
@@ -24,6 +25,7 @@ pub use crate::act::sql::{
 };
 pub use crate::act::test_release::{CaseOutcome, CaseResult, Trial};
 pub use crate::act::users::{UserEdit, UsersChange};
+pub use crate::connect::registry::PulledChart;
 pub use crate::observe::backup_file::FirstCopy;
 pub use crate::observe::list::ReleaseSummary;
 pub use crate::observe::logs::{LogLine, LogOptions, Logs};
@@ -104,6 +106,13 @@ expose! {
     async fn prepare_users(self: &Self, edits: &[UserEdit]) -> Result<UsersChange>;
     async fn change_users(self: &Self, change: &UsersChange) -> Result<()>;
     async fn sql_endpoint(self: &Self, input: SqlInput) -> Result<PodEndpoint>;
+}
+
+expose! {
+    RegistriesExt for Registries:
+    fn set_plugin(self: &mut Self, is_plugin: bool);
+    async fn pull(self: &Self, reference: &OciReference) -> Result<PulledChart>;
+    async fn pull_without_cache(self: &Self, reference: &OciReference) -> Result<PulledChart>;
 }
 
 expose! {

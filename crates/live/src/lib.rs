@@ -62,7 +62,7 @@ pub use act::deploy::{Deployed, Proposal};
 pub use act::restore::Restore;
 pub use act::sql::{SqlAnswer, SqlOptions, StatementResult};
 pub use connect::cluster::Cluster;
-pub use connect::registry::{PulledChart, Registries};
+pub use connect::registry::Registries;
 pub use connect::release::Release;
 pub use error::{Error, ErrorKind, ReleaseState};
 pub use judge::change::{ApplyOptions, Change, Desired, Obstacle, Unfinished};

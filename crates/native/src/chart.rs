@@ -405,6 +405,7 @@ pub impl Chart {
     }
 
     /// Replaces that list.
+    #[allow(clippy::return_self_not_must_use, reason = "easy-ext would copy `must_use` to the impl")]
     fn with_unused(self, unused: impl IntoIterator<Item = (String, Unused)>) -> Self {
         Self { unused: unused.into_iter().collect(), ..self }
     }

@@ -21,7 +21,6 @@ pub use application::{Application, application};
 
 /// A text to copy: a command, or a short program.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Snippet {
     /// What it does, or its programming language.
     pub title: &'static str,
@@ -32,7 +31,6 @@ pub struct Snippet {
 /// Where clients run, and how they reach the release from there.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum Access {
     /// Outside of the Kubernetes cluster, through an Ingress.
     Ingress,
@@ -46,7 +44,6 @@ pub enum Access {
 
 /// One way to reach a release.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Route {
     /// Which way it is.
     pub access: Access,
@@ -77,15 +74,6 @@ struct Client<'a> {
 }
 
 /// Returns how to connect to the cluster in the manifests. Empty if it has no Service for clients.
-///
-/// # Example
-///
-/// ```
-/// let manifests = rqchart::render("", &rqchart::Target::new("rqdb", "db"))?;
-/// let snippets = rqchart::internal::connect::snippets(&manifests.objects());
-/// assert!(snippets[0].text.starts_with("kubectl port-forward --namespace db service/rqdb-client 4001:4001"));
-/// # Ok::<(), rqchart::Findings>(())
-/// ```
 pub fn snippets(manifests: &[Manifest]) -> Vec<Snippet> {
     snippets_for(manifests, None)
 }

@@ -29,7 +29,6 @@ const MAX_SETTINGS: usize = 300;
 /// The differences between two sets of values.
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Difference {
     /// Every object of both sides: the new ones in their order, then the removed ones.
     pub documents: Vec<DocumentDifference>,
@@ -40,7 +39,6 @@ pub struct Difference {
 /// An object of one or both sides.
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct DocumentDifference {
     /// The template that renders it, such as `templates/statefulset.yaml`.
     pub template: String,
@@ -75,7 +73,6 @@ pub enum DocumentChange {
 /// What a changed setting does to a running cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SettingEffect {
     /// JSON pointer to the setting.
     pub setting: String,
@@ -89,27 +86,7 @@ pub struct SettingEffect {
 ///
 /// # Errors
 ///
-/// As for [`Renderer::render`].
-///
-/// # Example
-///
-/// ```
-/// use rqchart::internal::diff::{DocumentChange, diff};
-/// use rqchart::{Chart, Renderer};
-/// use rqchart_core::release::{KubeVersion, Release};
-/// use rqchart_core::internal::schema::Effect;
-/// use serde_json::json;
-///
-/// let chart = Chart::embedded();
-/// let release = Release::new("rqdb", "default", chart.info().clone(), KubeVersion::DEFAULT).unwrap();
-/// let renderer = Renderer::new(chart)?;
-/// let difference = diff(&renderer, &json!({}), &json!({ "replicas": 5 }), &release)?.unwrap();
-/// let set = difference.documents.iter().find(|document| document.kind == "StatefulSet").unwrap();
-/// assert_eq!((set.change, set.effect), (DocumentChange::Changed, Effect::None));
-/// assert_eq!(set.settings, ["/replicas"]);
-/// assert_eq!(difference.effects[0].sentence, "A change of replicas restarts nothing.");
-/// # Ok::<(), rqchart::Error>(())
-/// ```
+/// As for [`Input::run`](crate::Input::run).
 pub fn diff(renderer: &Renderer, from: &Value, to: &Value, release: &Release) -> Result<Option<Difference>, Error> {
     let render = |values: &Value| renderer.render_if_valid(values, release);
     let (Some(old), Some(new)) = (render(from)?, render(to)?) else { return Ok(None) };

@@ -163,7 +163,7 @@ impl<'a> Clusters<'a> {
         let input = Input { renderer, target: &target, values: &values };
         let mut rendered = match &chart {
             Ok(_) => input.run(Operation::Render)?,
-            Err(mistake) => input.without_chart(mistake)?,
+            Err(mistake) => input.without_chart(mistake),
         };
         let is_spec_readable = is_readable(&values);
         for finding in rendered.findings.iter_mut().filter(|finding| !(finding.path.is_empty() && is_spec_readable)) {

@@ -13,7 +13,7 @@ use crate::chart::ChartExt as _;
 use crate::chart::reference;
 use crate::findings::{hide_secrets, limited, locate_all, mark_free_text, show_names, sort_by_location};
 use crate::target::Target;
-use crate::values::{self, Layer, Merged, secrets};
+use crate::values::{self, Layer, Merged};
 use crate::{Error, Operation, Rendered, Renderer};
 
 pub use crate::findings::{has_error, is_readable, locate};
@@ -83,9 +83,10 @@ impl Input<'_> {
 #[easy_ext::ext(InputExt)]
 pub impl Input<'_> {
     /// Returns the result for values whose chart can't be loaded: that error at its line, and the mistakes in the text.
-    fn without_chart(&self, error: &Finding) -> Result<Rendered, Error> {
+    fn without_chart(&self, error: &Finding) -> Rendered {
         let chart = self.renderer.chart().info();
         run(self.values, self.target.check(chart), chart, |_, _| Ok(Rendered::failed(vec![error.clone()])))
+            .expect("only the operation can fail")
     }
 }
 
@@ -119,7 +120,7 @@ pub fn run(
     };
     let mut rendered =
         if is_readable(merged) { operation(merged.values(), &release)? } else { Rendered::failed(Vec::new()) };
-    let mut findings: Vec<_> = merged.findings().iter().cloned().collect();
+    let mut findings = merged.findings().to_vec();
     // A value that is ambiguous as text has its finding already: judging its meaning would add a second one.
     let ambiguous: Vec<_> = findings.iter().map(|finding| (finding.path.clone(), finding.is_error())).collect();
     // A warning can't stand for an error, because nothing is rendered then.
@@ -160,18 +161,4 @@ pub fn scenario(merged: &Merged<'_>, simulator: &Simulator) -> (Option<Scenario>
     };
     let findings = locate_all(findings, merged);
     (scenario.filter(|_| !findings.iter().any(Finding::is_error)), findings)
-}
-
-/// Whether a layer contains secrets.
-///
-/// # Example
-///
-/// ```
-/// use rqchart::internal::input::says_secrets;
-/// use rqchart::values::Layer;
-///
-/// assert!(says_secrets(Layer::Set("replicas=3,auth.probePassword=x")) && !says_secrets(Layer::Set("replicas=3")));
-/// ```
-pub fn says_secrets(layer: Layer<'_>) -> bool {
-    secrets::Search::Wide.finds_in(layer)
 }

@@ -42,59 +42,20 @@ pub mod views {
     pub use crate::objects::views::*;
 }
 
-pub mod chart {
-    pub use crate::chart::*;
-}
-
-pub mod connect {
-    pub use crate::connect::*;
-}
-
-pub mod diff {
-    pub use crate::diff::*;
-}
-
-pub mod export {
-    pub use crate::export::*;
-}
-
-pub mod functions {
-    pub use crate::functions::*;
-}
-
-pub mod import {
-    pub use crate::import::*;
-}
-
-pub mod input {
-    pub use crate::input::*;
-}
-
 #[cfg(feature = "package")]
 pub mod link {
     pub use crate::link::*;
 }
 
-pub mod objects {
-    pub use crate::objects::*;
+/// Exports private modules. After the `;` come public ones, with the items of their own `internal`.
+macro_rules! modules {
+    ($($private:ident),*; $($public:ident),*) => {
+        $(pub mod $private { pub use crate::$private::*; })*
+        $(pub mod $public { pub use crate::$public::{internal::*, *}; })*
+    };
 }
 
-pub mod plan {
-    pub use crate::plan::{internal::*, *};
-}
-
-pub mod requirements {
-    pub use crate::requirements::*;
-}
-
-pub mod uploads {
-    pub use crate::uploads::*;
-}
-
-pub mod users {
-    pub use crate::users::*;
-}
-
-pub mod values {
-    pub use crate::values::{internal::*, *};
+modules! {
+    chart, connect, diff, export, functions, import, input, objects, requirements, uploads, users;
+    plan, values
 }

@@ -107,7 +107,6 @@ impl State {
 
 /// A link, and the secrets that it doesn't contain.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Shared {
     /// The link. An address can contain it without escapes.
     pub link: String,
@@ -120,22 +119,6 @@ pub struct Shared {
 /// # Errors
 ///
 /// If the values are too large for a link.
-///
-/// # Example
-///
-/// ```
-/// use rqchart::internal::link::{Target, open, share};
-/// use serde_json::json;
-///
-/// let users = json!([{ "username": "app", "password": "s3cret", "permissions": ["all"] }]);
-/// let shared = share(&Target::default(), &json!({ "replicas": 5, "maxVoters": 5, "auth": { "users": users } })).unwrap();
-/// assert_eq!(shared.omitted, ["/auth/users/0/password"]);
-/// let state = open(&shared.link).unwrap();
-/// assert_eq!(state.values["replicas"], 5);
-/// assert!(!state.text().contains("s3cret"));
-///
-/// assert_eq!(open("v=9").unwrap_err().code.name(), "invalid-link");
-/// ```
 pub fn share(release: &Target, values: &Value) -> Result<Shared, Box<Finding>> {
     compress(unpacked(release, values)?)
 }
@@ -213,7 +196,6 @@ fn compress(Unpacked { json, omitted }: Unpacked) -> Result<Shared, Box<Finding>
 
 /// The state of a link before compression, and the secrets that it doesn't contain.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Unpacked {
     /// The state, as JSON.
     pub json: String,
@@ -253,17 +235,6 @@ fn state_of(release: &Target, mut values: Value, omitted: Vec<String>) -> Result
 /// # Errors
 ///
 /// If the link would be too long.
-///
-/// # Example
-///
-/// ```
-/// use rqchart::internal::link::{Target, open, packed, unpacked};
-/// use serde_json::json;
-///
-/// let unpacked = unpacked(&Target::default(), &json!({ "replicas": 5 })).unwrap();
-/// let deflated = [&[1, 25, 0, 230, 255], unpacked.json.as_bytes()].concat(); // one block without compression
-/// assert_eq!(open(&packed(&unpacked.json, &deflated).unwrap()).unwrap().values["replicas"], 5);
-/// ```
 pub fn packed(json: &str, deflated: &[u8]) -> Result<String, Box<Finding>> {
     let link = if json == "{}" { "v=1".to_owned() } else { format!("v=1,{STATE}{}", BASE64.encode(deflated)) };
     if link.len() > MAX_LINK { Err(too_large()) } else { Ok(link) }
@@ -274,17 +245,6 @@ fn too_large() -> Box<Finding> {
 }
 
 /// Adds to a link that its release runs already. The page then offers no commands for a first install.
-///
-/// # Example
-///
-/// ```
-/// use rqchart::internal::link::{Target, is_running, mark_running, open, share};
-///
-/// let link = share(&Target::default(), &serde_json::json!({ "replicas": 5 })).unwrap().link;
-/// let marked = mark_running(&link);
-/// assert!(marked.starts_with("v=1,running,s=") && is_running(&marked) && !is_running(&link));
-/// assert_eq!((open(&marked), mark_running(&marked)), (open(&link), marked));
-/// ```
 pub fn mark_running(link: &str) -> String {
     let link = decoded(link);
     let mut parts: Vec<_> = link.split(',').filter(|part| *part != RUNNING).collect();
@@ -309,17 +269,6 @@ pub fn with_scenario(link: &str, scenario: &Value) -> String {
 /// # Errors
 ///
 /// A finding `invalid-link`.
-///
-/// # Example
-///
-/// ```
-/// use rqchart::internal::link::{open, scenario, with_scenario};
-/// use serde_json::json;
-///
-/// let link = with_scenario("v=1", &json!({ "name": "mine", "steps": [] }));
-/// assert_eq!(scenario(&link).unwrap().unwrap()["name"], "mine");
-/// assert_eq!((open(&link), scenario("v=1")), (open("v=1"), Ok(None)));
-/// ```
 pub fn scenario(link: &str) -> Result<Option<Value>, Box<Finding>> {
     let Some(text) = find_part(link, SCENARIO)? else { return Ok(None) };
     let json = BASE64.decode(text).ok().and_then(|json| serde_json::from_slice(&json).ok());

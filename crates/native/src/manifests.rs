@@ -1,7 +1,7 @@
 //! The common case in one call: [`render()`] takes values and a target, and returns [`Manifests`] or what is wrong.
 
 use std::fmt;
-use std::sync::{Arc, LazyLock};
+use std::sync::LazyLock;
 
 use rqchart_core::diagnostic::Findings;
 use rqchart_core::topology::Topology;
@@ -9,7 +9,7 @@ use rqchart_core::topology::Topology;
 use crate::findings::has_error;
 use crate::render::bundle;
 use crate::values::Merged;
-use crate::{Chart, Document, Input, Manifest, Operation, Rendered, Renderer, Target, objects};
+use crate::{Document, Input, Manifest, Operation, Rendered, Renderer, Target, objects};
 
 /// Renders the manifests of a cluster with the built-in chart, as `rqchart template` does.
 ///
@@ -59,15 +59,9 @@ pub struct Manifests {
     pub documents: Vec<Document>,
     /// The cluster that they describe: its pods, addresses, roles and Services.
     pub topology: Box<Topology>,
-    chart: Option<Arc<Chart>>,
 }
 
 impl Manifests {
-    /// Returns the chart that has rendered them, unless that is the built-in one.
-    pub fn own_chart(&self) -> Option<&Chart> {
-        self.chart.as_deref()
-    }
-
     /// Parses the manifests. [`Manifest::object`] is the JSON, and [`Manifest::deserialize`] makes typed objects of it.
     ///
     /// # Panics
@@ -103,9 +97,7 @@ impl Rendered {
         let has_error = has_error(&self.findings);
         let warnings = self.findings.into_iter().collect();
         match self.topology {
-            Some(topology) if !has_error => {
-                Ok(Manifests { warnings, documents: self.documents, topology, chart: self.chart })
-            }
+            Some(topology) if !has_error => Ok(Manifests { warnings, documents: self.documents, topology }),
             _ => Err(warnings),
         }
     }

@@ -18,6 +18,7 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
 
 use rqchart_core::diagnostic::Finding;
+use rqchart_core::internal::diagnostic::MAX_FINDINGS;
 use rqchart_core::internal::simulate::{self, Simulator};
 use rqchart_core::internal::{CHART_KEY, remove_chart_key, schema};
 use rqchart_core::release::{ChartInfo, Release};
@@ -63,14 +64,12 @@ pub struct Rendered {
     pub findings: Vec<Finding>,
     /// The text of the chart's `templates/NOTES.txt`. Only [`Operation::Lint`] renders it.
     pub notes: Option<String>,
-    /// The chart, unless it is the built-in one.
-    pub(crate) chart: Option<Arc<Chart>>,
 }
 
 impl Rendered {
     /// Returns the result for invalid values: findings and no documents.
     pub fn failed(findings: Vec<Finding>) -> Self {
-        Self { topology: None, documents: Vec::new(), findings, notes: None, chart: None }
+        Self { topology: None, documents: Vec::new(), findings, notes: None }
     }
 }
 
@@ -156,7 +155,7 @@ impl Stages for BuiltIn {
             return Vec::new();
         }
         match objects::parse(documents) {
-            Ok(manifests) => check::findings_with(&manifests, job.topology, job.custom, operation),
+            Ok(manifests) => check::findings(&manifests, job.topology, job.custom, operation),
             Err(findings) => findings,
         }
     }
@@ -282,8 +281,7 @@ impl Renderer {
             notes = self.stages.notes(job).map_err(|warning| findings.push(*warning)).unwrap_or_default();
             findings.extend(simulate::single_faults(&Simulator::of(&topology)));
         }
-        let chart = (!self.chart.is_built_in()).then(|| Arc::clone(&self.chart));
-        Ok(Rendered { topology: Some(topology), documents, findings, notes, chart })
+        Ok(Rendered { topology: Some(topology), documents, findings, notes })
     }
 
     /// Separates the settings from the chart's own values, and from the key that names the chart.
@@ -361,7 +359,7 @@ impl Renderer {
 
     /// Adds the findings about settings that have no mistake themselves, so that users can correct everything at once.
     fn with_other_findings(&self, mut findings: Vec<Finding>, values: &Value, release: &Release) -> Vec<Finding> {
-        if findings.len() <= rqchart_core::internal::diagnostic::MAX_FINDINGS
+        if findings.len() <= MAX_FINDINGS
             && let Some(mut part) = schema::PartlyValid::new(values)
         {
             let topology = self.resolve(std::mem::take(&mut part.values), release);
@@ -375,12 +373,17 @@ impl Renderer {
 #[easy_ext::ext(RendererExt)]
 pub impl Renderer {
     /// Lets a function run the templates of an edited chart, to limit their time and memory. The built-in ones need no limits.
+    #[allow(clippy::return_self_not_must_use, reason = "easy-ext would copy `must_use` to the impl")]
     fn with_runner(mut self, runner: fn(TemplateJob) -> Result<Vec<Document>, Error>) -> Self {
         self.templates.runner = runner;
         self
     }
 
     /// Returns what the schemas alone find in values: that of the settings, and that of the chart's own values.
+    ///
+    /// # Errors
+    ///
+    /// If the chart's own schema is invalid.
     fn validate(&self, values: &Value) -> Result<Vec<Finding>, Error> {
         let SplitValues { settings, mut findings, .. } = self.split(values)?;
         findings.extend(schema::read(&settings).err().unwrap_or_default());

@@ -20,7 +20,6 @@ use store::StoreSecret;
 
 /// An object or a bucket that must exist before the manifests are applied.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Requirement {
     /// The kind of the object, such as `Secret`, or `Bucket`.
     pub kind: String,
@@ -35,21 +34,6 @@ pub struct Requirement {
 }
 
 /// Returns what the manifests use but don't contain, each once, in the order of the manifests.
-///
-/// # Example
-///
-/// ```
-/// use rqchart::internal::{objects, requirements};
-///
-/// let manifests = "\
-/// apiVersion: v1
-/// kind: PersistentVolumeClaim
-/// metadata: {name: data}
-/// spec: {storageClassName: fast}
-/// ";
-/// let found = requirements::find(&objects::parse_text("claim.yaml", manifests).unwrap());
-/// assert_eq!((&*found[0].kind, &*found[0].name), ("StorageClass", "fast"));
-/// ```
 pub fn find(manifests: &[Manifest]) -> Vec<Requirement> {
     let mut search =
         Search { manifests, issued: issued_secrets(manifests), found: Vec::new(), extras: BTreeMap::new() };

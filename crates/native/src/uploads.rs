@@ -5,7 +5,6 @@ pub(crate) mod objects;
 use std::cell::LazyCell;
 use std::collections::HashMap;
 
-use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::internal::rules::elsewhere::SHARED_BACKUPS;
 use rqchart_core::internal::split_scheme;
@@ -13,7 +12,7 @@ use rqchart_core::internal::topology::{Topology, flag_name};
 use serde_json::Value;
 
 use crate::findings::{hide_secrets, locate, mark_free_text};
-use crate::objects::views::{ContainerView, PodView};
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
 use crate::objects::{Identity, Manifest, by_identity, needed_objects};
 use crate::values::Merged;
 
@@ -145,13 +144,7 @@ fn with_flag<'a>(manifests: &'a [Manifest], flag: &str) -> Vec<AutomaticUpload<'
 
 /// Returns the text of a file in a ConfigMap or Secret.
 pub(crate) fn file_text(object: &Manifest, file: &str) -> Option<String> {
-    let text = |field: &str| object.object[field][file].as_str();
-    match (text("stringData"), text("data")) {
-        (None, Some(encoded)) if object.is_kind("Secret") => {
-            String::from_utf8(BASE64_STANDARD_NO_PAD.decode(encoded.trim_end_matches('=')).ok()?).ok()
-        }
-        (plain, data) => plain.or(data).map(str::to_owned),
-    }
+    String::from_utf8(object.data_entry(file)?).ok()
 }
 
 /// A destination of a release, with the finding to report if another release has it, too.

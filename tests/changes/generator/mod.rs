@@ -12,6 +12,7 @@ use std::sync::LazyLock;
 
 use rqchart::internal::objects;
 use rqchart::{Chart, Manifest, Renderer};
+use rqchart_core::internal::diagnostic;
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_tests::listed::CHANGES;
 use rqchart_tests::simulated::acts::Random;
@@ -171,7 +172,7 @@ pub fn render(values: &Value) -> Option<Vec<Manifest>> {
     static RENDERER: LazyLock<Renderer> = LazyLock::new(|| Renderer::new(Chart::embedded()).unwrap());
     let release = Release::new(RELEASE, "default", Chart::embedded().info().clone(), KubeVersion::DEFAULT).unwrap();
     let rendering = RENDERER.run(rqchart::Operation::Lint, values, &release).unwrap();
-    let is_valid = !rendering.findings.iter().any(|it| it.is_error());
+    let is_valid = !rendering.findings.iter().any(rqchart::Finding::is_error);
     is_valid.then(|| objects::parse(&rendering.documents).unwrap())
 }
 
@@ -186,7 +187,7 @@ fn fields(document: &Value) -> Vec<(String, &Value)> {
     let (mut found, mut next) = (vec![(String::new(), document)], 0);
     while let Some((at, value)) = found.get(next).cloned() {
         let entries = value.as_object().into_iter().flatten();
-        found.extend(entries.map(|(key, value)| (rqchart_core::internal::diagnostic::pointer(&at, key), value)));
+        found.extend(entries.map(|(key, value)| (diagnostic::pointer(&at, key), value)));
         let items = value.as_array().into_iter().flatten().enumerate();
         found.extend(items.map(|(index, value)| (format!("{at}/{index}"), value)));
         next += 1;

@@ -2,6 +2,7 @@
 
 use proptest::prelude::*;
 use proptest::sample::Index;
+use rqchart_core::internal::diagnostic;
 use serde_json::{Value, json};
 
 /// A change of one value in a document.
@@ -93,7 +94,7 @@ fn pointers(document: &Value) -> Vec<String> {
         match value {
             Value::Object(map) => {
                 for (key, value) in map {
-                    walk(value, &rqchart_core::internal::diagnostic::pointer(at, key), pointers);
+                    walk(value, &diagnostic::pointer(at, key), pointers);
                 }
             }
             Value::Array(list) => {

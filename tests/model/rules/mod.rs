@@ -17,6 +17,7 @@ mod storage;
 use std::collections::BTreeSet;
 
 use rqchart_core::internal::diagnostic::CodeExt as _;
+use rqchart_core::internal::diagnostic::dotted;
 use rqchart_core::internal::diagnostic::{Code, Finding, pointer_keys};
 use rqchart_core::internal::rules;
 use rqchart_core::internal::schema::{self, Dialect};
@@ -36,6 +37,7 @@ fn cases() -> Vec<Case> {
         first_start::cases(),
         later::cases(),
         monitoring::cases(),
+        monitoring::cdc_cases(),
         network::cases(),
         pods::cases(),
         rqlited::cases(),
@@ -156,7 +158,7 @@ fn an_unsupported_field_is_an_error_and_one_behind_a_feature_gate_a_warning() {
             match &found[..] {
                 [] => assert!(minor >= on, "there is no finding about {path} in 1.{minor}"),
                 [one] => {
-                    let path = rqchart_core::internal::diagnostic::dotted(path);
+                    let path = dotted(path);
                     assert!(
                         minor < on && one.starts_with(&format!("{severity}[kubernetes-too-old]: {path}: ")),
                         "{one}"
@@ -168,7 +170,7 @@ fn an_unsupported_field_is_an_error_and_one_behind_a_feature_gate_a_warning() {
     }
     let codes = |minor| {
         let found = findings_for(KubeVersion { major: 1, minor }, &json!({ "lifecycle": { "postStart": sleep(0) } }));
-        found.iter().map(|finding| finding.is_error()).collect::<Vec<_>>()
+        found.iter().map(rqchart_core::diagnostic::Finding::is_error).collect::<Vec<_>>()
     };
     assert_eq!([codes(31), codes(32), codes(33)], [vec![true], vec![false], vec![]]);
 }

@@ -73,7 +73,12 @@ pub(super) fn cases() -> Vec<Case> {
             json!({ "image": { "tag": "10.3.0" }, "metrics": { "otlp": { "interval": "0s" } } }),
             vec!["error unused-value /metrics/otlp/interval", "error invalid-value /metrics/otlp/interval"],
         ),
-        // Change data capture
+    ]
+}
+
+/// Change data capture.
+pub(super) fn cdc_cases() -> Vec<Case> {
+    vec![
         (
             json!({ "cdc": { "endpoint": "https://a", "tableFilter": "a**", "transmitMaxRetries": 3 } }),
             vec!["error invalid-value /cdc/tableFilter"],

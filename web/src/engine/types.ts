@@ -129,6 +129,8 @@ export interface Command {
 export interface Commands {
   /** The command that renders the manifests. */
   render: string;
+  /** The arguments of that command. */
+  arguments: string;
   /** The command that installs or changes the release in a cluster. */
   apply: string;
   /** The command that prints the steps for a change of the running release. */
@@ -934,8 +936,8 @@ export interface PlanPods {
 export interface PlanRequest {
   old: string;
   new: string;
-  /** The command that renders the new manifests. */
-  command: string;
+  /** The arguments with which `rqchart template` renders the new manifests. */
+  arguments: string;
   /** The values of both sides, for the warnings that the change brings. */
   values?: DiffRequest | null;
 }
@@ -1142,13 +1144,27 @@ export interface Scenario {
   /** Whether the scenario begins before the installation. Otherwise it begins when all pods are Ready. */
   fromNothing: boolean;
   /** What happens. Steps with the same time are done in this order. */
-  steps: Step[];
+  steps: ScenarioStep[];
   /** The expected state at the end. */
   ends: Ends;
   /** The longest time without an acknowledged write that is allowed. */
   longestOutage?: string | null;
   /** Whether a majority of the voters must be Ready at all times. */
   keepsQuorum: boolean;
+}
+
+/** One thing that happens in a scenario. */
+export interface ScenarioStep {
+  /** The time since the scenario began. */
+  at: string;
+  /** What happens. */
+  what: Action;
+  /** The names of pods, StatefulSets, nodes or zones, or `leader`, `follower` or `other`. Without a name, it happens to all pods. */
+  which?: string[];
+  /** How long it lasts. Without a time, it lasts until a `restore`. */
+  for?: string | null;
+  /** The new number of pods, for `scale`. */
+  replicas?: number | null;
 }
 
 /** A cluster, as `simulator` returns it. */
@@ -1320,20 +1336,6 @@ export interface State {
   answering: string[];
   /** The pods that are Ready. */
   ready: string[];
-}
-
-/** One thing that happens in a scenario. */
-export interface Step {
-  /** The time since the scenario began. */
-  at: string;
-  /** What happens. */
-  what: Action;
-  /** The names of pods, StatefulSets, nodes or zones, or `leader`, `follower` or `other`. Without a name, it happens to all pods. */
-  which?: string[];
-  /** How long it lasts. Without a time, it lasts until a `restore`. */
-  for?: string | null;
-  /** The new number of pods, for `scale`. */
-  replicas?: number | null;
 }
 
 /**

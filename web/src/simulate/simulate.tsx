@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
-import type { Step } from "../engine/types.ts";
+import type { ScenarioStep } from "../engine/types.ts";
 import { release } from "../state/draft.ts";
 import { isOutdated, isPaused } from "../state/results.ts";
 import { scenarioLinkError, selectScenario } from "../state/scenario.ts";
@@ -81,7 +81,7 @@ function ScenarioSelect() {
   );
 }
 
-function describeStep({ at, what, which = [], replicas, for: duration }: Step): string {
+function describeStep({ at, what, which = [], replicas, for: duration }: ScenarioStep): string {
   const targets = replicas ?? which.join(", ");
   return TEXT.simulate.step(at, what, String(targets === "" ? TEXT.simulate.all : targets)) + (duration ? ` (${duration})` : "");
 }

@@ -2,7 +2,7 @@
 import { computed } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { unlessSuperseded } from "../engine/errors.ts";
-import type { Action, Json, Step } from "../engine/types.ts";
+import type { Action, Json, ScenarioStep } from "../engine/types.ts";
 import { selectionCount } from "../state/scenario.ts";
 import { TEXT } from "../text.ts";
 import { now, pause } from "./clock.ts";
@@ -17,13 +17,13 @@ export function addStep(what: Action, target: string): void {
   editSteps((steps) => `/steps/${steps.length}`, { at, what, which: [target] });
 }
 
-export function removeStep(step: Step): void {
+export function removeStep(step: ScenarioStep): void {
   // The index may change until this edit's turn comes.
   const json = JSON.stringify(step);
   editSteps((steps) => `/steps/${steps.findIndex((one) => JSON.stringify(one) === json)}`);
 }
 
-type PathOf = (steps: readonly Step[]) => string;
+type PathOf = (steps: readonly ScenarioStep[]) => string;
 let lastEdit: Promise<void> = Promise.resolve();
 
 /** Sets the value at a path of the scenario, or removes it. The edit waits for earlier ones and their run. */

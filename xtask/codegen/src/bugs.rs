@@ -10,7 +10,6 @@ pub(super) fn table() -> String {
         let remedy = match remedy {
             Remedy::Chart(text) => format!("**By the chart:** {text}"),
             Remedy::User(text) => (*text).to_owned(),
-            _ => unreachable!("the table has a text for each kind of remedy"),
         };
         let issue = format!("[{number}](https://github.com/rqlite/rqlite/issues/{number})");
         table.push_str(&format!("| {issue} | {fixed} | {effect}{since} | {remedy} |\n"));

@@ -5,6 +5,7 @@ mod links;
 
 use std::process::Command;
 
+use rqchart_core::internal::schema::document;
 use serde_json::Value;
 
 #[test]
@@ -33,7 +34,7 @@ fn collect(root: &Value, schema: &Value, path: &str, paths: &mut Vec<String>) {
 
 #[test]
 fn the_page_of_all_settings_has_each_setting_of_the_schema() {
-    let (schema, mut paths) = (rqchart_core::internal::schema::document(), Vec::new());
+    let (schema, mut paths) = (document(), Vec::new());
     collect(schema, schema, "", &mut paths);
     assert!(paths.iter().any(|path| path == ".backup.scheduled.s3.bucket"));
     paths.retain(|path| !include_str!("../../../chart/README.md").contains(&format!("\n| `{}` |", &path[1..])));

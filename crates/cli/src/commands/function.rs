@@ -2,6 +2,7 @@
 
 use clap::Args;
 use rqchart::internal::functions::function;
+use rqchart::internal::input;
 use rqchart_core::internal::manual::MANUAL;
 
 use crate::failure::Failure;
@@ -31,5 +32,5 @@ pub(crate) fn run(args: &FunctionArgs) -> Result<Verdict, Failure> {
     // kustomize doesn't show the findings in the list.
     report::findings(&result.findings);
     output::print(&result.text)?;
-    Ok(if rqchart::internal::input::has_error(&result.findings) { Verdict::Findings } else { Verdict::Fine })
+    Ok(if input::has_error(&result.findings) { Verdict::Findings } else { Verdict::Fine })
 }

@@ -151,10 +151,10 @@ fn from_helm(args: &HelmArgs) -> Result<Verdict, Failure> {
     }
     let layers = names.iter().zip(&texts).map(|(name, text)| Layer::File { name: files::display_name(name), text });
     let merged = values::merge(&layers.collect::<Vec<_>>());
-    let imported = match helm::convert_for(&merged, args.release.as_deref()) {
+    let imported = match helm::convert(&merged, args.release.as_deref()) {
         Ok(imported) => imported,
         Err(findings) => {
-            let mut findings: Vec<_> = findings.into_iter().map(Into::into).collect();
+            let mut findings = Vec::from_iter(findings);
             rqchart::internal::mark_free_text(&mut findings, &merged);
             report::findings(&findings);
             return Ok(Verdict::Findings);

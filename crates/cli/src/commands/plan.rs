@@ -24,7 +24,7 @@ use crate::release::charts::Charts;
 use crate::verdict::Verdict;
 use crate::{output, report};
 
-/// OLD and NEW can each be values files (separated by commas), manifests, a chart (folder, archive or oci://…), or a folder of manifests. The type is detected from the content. Value flags change NEW. Without NEW, give values with -f, --preset or --from-link.
+// OLD and NEW can each be values files (separated by commas), manifests, a chart (folder, archive or oci://…), or a folder of manifests. The type is detected from the content. Value flags change NEW. Without NEW, give values with -f, --preset or --from-link.
 #[derive(Debug, Args)]
 #[command(after_help = "Exit codes: 0 safe, 1 errors found, 2 could not run, 3 needs steps, 4 dangerous.")]
 pub(crate) struct PlanArgs {

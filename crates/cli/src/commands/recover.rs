@@ -11,7 +11,7 @@ use crate::live::{self, ClusterArgs, status_text, text};
 use crate::output;
 use crate::verdict::Verdict;
 
-/// Without a flag, it starts the pods that wait behind one that is down. If most disks are lost or come from another namespace, the pod with the newest log becomes the only member, and the others join it. If a member can't catch up, another voter becomes the leader.
+// Without a flag, it starts the pods that wait behind one that is down. If most disks are lost or come from another namespace, the pod with the newest log becomes the only member, and the others join it. If a member can't catch up, another voter becomes the leader.
 #[derive(Debug, Args)]
 #[command(
     after_help = "If the command is interrupted, run it again. Exit codes: 0 repaired, 1 another pod is damaged or rows still differ, 2 refused or failed."

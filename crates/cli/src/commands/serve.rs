@@ -9,6 +9,7 @@ use std::thread;
 use std::time::Duration;
 
 use clap::Args;
+use rqchart::internal::chart::archive;
 
 use crate::failure::Failure;
 use crate::flags::ChartArgs;
@@ -36,7 +37,7 @@ pub(crate) fn run(args: &ServeArgs) -> Result<Verdict, Failure> {
     let mut files = page::files()?;
     if let Some(path) = &args.chart.path {
         let chart = chart::load(&args.chart)?;
-        files.insert(0, (HOSTED_CHART, rqchart::internal::chart::archive::pack(&chart).leak()));
+        files.insert(0, (HOSTED_CHART, archive::pack(&chart).leak()));
         rqchart::Renderer::new(chart).map_err(|error| Failure::chart(path, &error))?;
     }
     let files = Arc::new(files);

@@ -4,7 +4,8 @@ mod editor;
 mod screen;
 mod terminal;
 
-use std::io::IsTerminal as _;
+use std::fs::File;
+use std::io::{self, IsTerminal as _, Read as _};
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
@@ -13,12 +14,13 @@ use rqchart_live::{Release, SqlAnswer};
 use serde_json::Value;
 
 use crate::failure::Failure;
+use crate::input::files;
 use crate::live::ClusterArgs;
 use crate::verdict::Verdict;
 use crate::{output, report};
 use screen::Screen;
 
-/// SQL runs on the leader. Without --user, the shell logs in as the user of the release's Secret who has the most permissions.
+// SQL runs on the leader. Without --user, the shell logs in as the user of the release's Secret who has the most permissions.
 #[derive(Debug, Args)]
 #[command(
     after_help = "With -c or -f, the exit code is 1 if a statement fails.\n\nIf each line of piped input is a whole statement or a dot command, the shell continues after a failure and exits with 0. Add --bail to stop instead. All other piped input runs as with -f."
@@ -57,7 +59,7 @@ pub(crate) fn run(args: &ShellArgs) -> Result<Verdict, Failure> {
         let (sql, input) = match (script, &args.command) {
             (Some(sql), _) => (sql, SqlInput::Script),
             (None, Some(sql)) => (sql.clone(), SqlInput::Command),
-            (None, None) if std::io::stdin().is_terminal() => (String::new(), SqlInput::Terminal),
+            (None, None) if io::stdin().is_terminal() => (String::new(), SqlInput::Terminal),
             (None, None) => read_pipe(args.bail).await?,
         };
         let screen = Screen { is_strict: args.strict, is_terminal: input == SqlInput::Terminal, ..Screen::default() };
@@ -70,9 +72,14 @@ pub(crate) fn run(args: &ShellArgs) -> Result<Verdict, Failure> {
 }
 
 fn read_script(file: &Path) -> Result<String, Failure> {
-    let text =
-        if file == Path::new("-") { std::io::read_to_string(std::io::stdin()) } else { std::fs::read_to_string(file) };
-    text.map_err(|error| Failure::new(format!("cannot read {}: {error}", file.display())))
+    let mut bytes = Vec::new();
+    let result = if file == Path::new("-") {
+        io::stdin().read_to_end(&mut bytes)
+    } else {
+        File::open(file).and_then(|mut file| file.read_to_end(&mut bytes))
+    };
+    result.map_err(|error| Failure::new(format!("cannot read {}: {error}", file.display())))?;
+    files::to_text(&file.to_string_lossy(), &bytes)
 }
 
 async fn read_pipe(bails: bool) -> Result<(String, SqlInput), Failure> {

@@ -86,7 +86,6 @@ fn ending(result: &CaseResult) -> Ending<'_> {
         CaseOutcome::Passed => Ending::Passed,
         CaseOutcome::Skipped(reason) => Ending::Skipped(reason),
         CaseOutcome::Failed(reason) => Ending::Failed(reason),
-        _ => Ending::Failed("its result is unknown"),
     }
 }
 

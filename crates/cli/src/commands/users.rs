@@ -10,6 +10,7 @@ use std::io::{self, IsTerminal};
 use std::path::Path;
 
 use clap::Args;
+use rqchart::internal::users;
 use rqchart_core::internal::rules::is_bcrypt_hash;
 use rqchart_core::internal::schema::Reference;
 use rqchart_core::internal::topology::{BACKUP_USER, CDC_PERMISSION, MEMBER_USER, PROBE_USER};
@@ -23,7 +24,7 @@ use crate::input::{files, random};
 use crate::verdict::Verdict;
 use crate::{output, report};
 
-/// The Secret also has the users of the pods themselves: rqchart-probe, rqchart-member and rqchart-backup.
+// The Secret also has the users of the pods themselves: rqchart-probe, rqchart-member and rqchart-backup.
 #[derive(Debug, Args)]
 #[command(after_help = "Example: rqchart users app=execute,query,status admin=all -n db -o - | kubectl create -f -")]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
@@ -113,8 +114,8 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
 
 /// Returns the Secret, with the keys that applications read.
 fn secret(args: &UsersArgs, auth: &Auth) -> Value {
-    let mut secret = rqchart::internal::users::secret(&args.secret, args.namespace.as_deref(), auth);
-    rqchart::internal::users::add_client_keys(&mut secret, auth, args.address.as_deref());
+    let mut secret = users::secret(&args.secret, args.namespace.as_deref(), auth);
+    users::add_client_keys(&mut secret, auth, args.address.as_deref());
     secret
 }
 

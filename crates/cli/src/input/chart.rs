@@ -3,8 +3,11 @@
 use std::path::Path;
 
 use rqchart::Chart;
+use rqchart::internal::chart::archive;
 use rqchart::internal::chart::{ChartReference, OciReference};
 use rqchart::internal::files;
+#[cfg(feature = "live")]
+use rqchart_live::internal::RegistriesExt as _;
 
 use super::boundary;
 use crate::failure::Failure;
@@ -55,7 +58,6 @@ pub(crate) fn read(reference: &ChartReference, args: &ChartArgs) -> Result<(Char
             Ok((load_path(path).map_err(|error| LoadError::Mistake(error.to_string()))?, reference.clone()))
         }
         ChartReference::Registry(address) => pull(address, args),
-        _ => unreachable!("the CLI and the library have the same version"),
     }
 }
 
@@ -82,7 +84,7 @@ fn registries(args: &ChartArgs) -> Result<rqchart_live::Registries, LoadError> {
     registries.plain_http = args.plain_http;
     registries.ca_file.clone_from(&args.ca_file);
     registries.config_file.clone_from(&args.registry_config);
-    registries.is_plugin = args.is_plugin;
+    registries.set_plugin(args.is_plugin);
     Ok(registries)
 }
 
@@ -114,7 +116,7 @@ pub(crate) fn load_path(path: &Path) -> Result<Chart, rqchart::Error> {
 }
 
 pub(crate) fn unpack(path: &Path, bytes: &[u8]) -> Result<Chart, Failure> {
-    rqchart::internal::chart::archive::unpack(bytes).map_err(|error| Failure::chart(path, &error))
+    archive::unpack(bytes).map_err(|error| Failure::chart(path, &error))
 }
 
 /// Helm and Flux need a semantic version.

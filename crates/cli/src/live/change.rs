@@ -10,6 +10,7 @@ use clap::Args;
 use rqchart::internal::connect;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart_core::internal::diagnostic::closest;
+use rqchart_core::internal::plan::direct_text;
 use rqchart_live::internal::{
     ApplyOptionsExt as _, ClusterExt as _, DesiredExt as _, FirstCopy, RevisionExt as _, hides_workloads,
 };
@@ -236,7 +237,7 @@ fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<
         print_prose(&format!("\nIf {owner} has only left its marks behind, add --take-over."))?;
         return Ok(Some(Verdict::NeedsSteps));
     }
-    print_prose(&format!("Plan for {release}\n{}", rqchart_core::internal::plan::direct_text(&change.plan)))?;
+    print_prose(&format!("Plan for {release}\n{}", direct_text(&change.plan)))?;
     let risks: String =
         desired.features().iter().filter(|it| it.is_risk).map(|it| format!("  ! {}\n", it.text)).collect();
     if change.is_install() && !risks.is_empty() {

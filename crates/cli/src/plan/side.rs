@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use rqchart::check::check_files;
 use rqchart::internal::chart::ChartExt as _;
 use rqchart::internal::functions::is_cluster;
+use rqchart::internal::plan::inventory::is_database;
 use rqchart::internal::{SecretSearch, objects};
 use rqchart::values::Layer;
 use rqchart::{Chart, Manifest, Renderer};
@@ -179,7 +180,7 @@ impl Side {
         let (name, object) = match self {
             Self::Manifests(Ok(manifests), _) => {
                 let sets = manifests.iter().filter(|manifest| manifest.is_kind("StatefulSet"));
-                let set = sets.min_by_key(|set| !rqchart::internal::plan::inventory::is_database(set))?;
+                let set = sets.min_by_key(|set| !is_database(set))?;
                 (set.release()?, set)
             }
             Self::Clusters(manifests, _) => {

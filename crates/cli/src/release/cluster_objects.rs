@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use std::path::Path;
 
 use rqchart::internal::chart::NamedChart;
+use rqchart::internal::files;
 use rqchart::internal::functions::{Clusters, RenderedCluster, is_cluster, stream};
 use rqchart::internal::objects;
 use rqchart::internal::uploads::Upload;
@@ -35,7 +36,7 @@ pub(crate) fn loader<'a>(
 ) -> impl Fn(&NamedChart) -> Result<Result<Renderer, Box<Finding>>, rqchart::Error> + 'a {
     move |named| match charts.named(named, Path::new(file), args) {
         Ok(chart) => Ok(chart.map(|chart| chart.renderer)),
-        Err(failure) => Err(rqchart::internal::files::error(failure.to_string())),
+        Err(failure) => Err(files::error(failure.to_string())),
     }
 }
 
@@ -85,7 +86,7 @@ impl ClusterObjects {
         for cluster in self.clusters {
             match objects::parse(&cluster.documents) {
                 Ok(rendered) => manifests.extend(rendered),
-                Err(findings) => self.findings.extend(findings.into_iter()),
+                Err(findings) => self.findings.extend(findings),
             }
         }
         // kpt writes the manifests beside the object, and either of them may be the newer one.

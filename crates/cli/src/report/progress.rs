@@ -1,5 +1,6 @@
 //! Progress on terminals, while a command works.
 
+use rqchart_core::internal::diagnostic::printable;
 use std::io::{self, IsTerminal, Write};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Mutex, PoisonError};
@@ -88,7 +89,7 @@ pub(crate) fn show_waiting(reason: &str) {
 #[cfg(feature = "live")]
 pub(crate) fn show_pods(lines: &[String]) {
     redraw(|status| {
-        status.pods = lines.iter().map(|line| rqchart_core::internal::diagnostic::printable(line)).collect()
+        status.pods = lines.iter().map(|line| printable(line)).collect();
     });
 }
 

@@ -6,6 +6,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::{env, fs};
 
 use rqchart::internal::files::normalized;
+use rqchart_core::internal::plan::quoted;
 use tempfile::TempDir;
 
 use super::git::{self, git, run};
@@ -105,7 +106,7 @@ impl Checkout {
         let selection = Selection::new(pattern);
         for (path, id) in self.sparse.iter().filter(|(path, _)| selection.contains(path)) {
             if !self.trees.iter().any(|tree| tree.files.get(path).is_some_and(|old| old.id == *id)) {
-                let folder = rqchart_core::internal::plan::quoted(&path.parent().unwrap_or(path).to_string_lossy());
+                let folder = quoted(&path.parent().unwrap_or(path).to_string_lossy());
                 return Err(Failure::new(format!(
                     "{} has changed, but is outside of the sparse checkout: run `git sparse-checkout add {folder}`",
                     path.display()

@@ -2,6 +2,7 @@
 
 use crate::sample::sample;
 use crate::workdir::Workdir;
+use rqchart::internal::objects;
 
 const OBJECT: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
 
@@ -61,7 +62,7 @@ fn manifests_have_the_same_limit_of_findings() {
         format!("---\n{OBJECT}").repeat(3000),
         format!("kind: List\nitems:\n{}", "- a\n".repeat(3000)),
     ] {
-        let findings = rqchart::internal::objects::parse_text("a.yaml", &text).unwrap_err();
+        let findings = objects::parse_text("a.yaml", &text).unwrap_err();
         assert_eq!(findings.len(), 1001);
         assert!(findings[1000].message.contains("more than 1000 findings"));
     }

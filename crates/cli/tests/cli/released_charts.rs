@@ -11,6 +11,8 @@
 use std::collections::BTreeSet;
 
 use rqchart::Chart;
+use rqchart::internal::chart;
+use rqchart::internal::chart::embedded_file;
 use rqchart_core::internal::topology::checksum;
 use serde::Deserialize as _;
 use serde_json::Value;
@@ -152,7 +154,7 @@ fn the_edits_of_an_old_copy_are_listed_and_carried_over() {
     ] {
         assert!(text.contains(expected), "{expected}: {text}");
     }
-    let built_in = rqchart::internal::chart::embedded_file("templates/statefulset.yaml.tera").unwrap();
+    let built_in = embedded_file("templates/statefulset.yaml.tera").unwrap();
     assert_eq!(
         workdir.read("new/templates/statefulset.yaml.tera"),
         built_in.replace("\nkind: StatefulSet", "\nkind: StatefulSet # mine")
@@ -167,7 +169,7 @@ fn the_edits_of_an_old_copy_are_listed_and_carried_over() {
 
 #[test]
 fn a_converted_copy_has_the_same_values() {
-    for (name, text) in sample(rqchart::internal::chart::examples()) {
+    for (name, text) in sample(chart::examples()) {
         let workdir = Workdir::new();
         workdir.run("rqchart create copy").success();
         let defaults = workdir.read("copy/values.yaml");
@@ -215,8 +217,8 @@ fn with_released_rqlite(manifests: &str) -> String {
 #[test]
 fn the_manual_tells_of_a_new_default_version() {
     let version = Chart::embedded().info().app_version.clone();
-    let is_told = include_str!("../../../../docs/upgrading.md").contains(&version);
-    assert!(version == RELEASED_RQLITE || is_told, "say in docs/upgrading.md that rqlite {version} restarts the pods");
+    let is_told = include_str!("../../../../CHANGELOG.md").contains(&version);
+    assert!(version == RELEASED_RQLITE || is_told, "say in CHANGELOG.md that rqlite {version} restarts the pods");
 }
 
 /// The fields that restart database pods, or that Kubernetes refuses to change.

@@ -16,6 +16,9 @@ const DEFAULT_THRESHOLD: u64 = 8192;
 /// Advice makes room for a database of this many times the size.
 pub const GROWTH: u64 = 2;
 
+/// `lint` warns if the volumes hold this many times the database that backups allow. The page raises their settings then.
+pub const BACKUP_TOLERANCE: u64 = 2;
+
 /// Divides the copies of the database that a volume must hold among their uses.
 pub const fn parts(copies: u64) -> [(&'static str, u64); 5] {
     let backups = copies.saturating_sub(PEAK_COPIES + 1);

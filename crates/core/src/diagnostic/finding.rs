@@ -236,12 +236,14 @@ pub impl Finding {
     }
 
     /// Says that its message and its hint have only the words of rqchart and of the chart.
+    #[allow(clippy::return_self_not_must_use, reason = "easy-ext would copy `must_use` to the impl")]
     fn without_values(mut self) -> Self {
         self.notes.quotes_no_value = true;
         self
     }
 
     /// Begins the message with the kind and the name of an object.
+    #[allow(clippy::return_self_not_must_use, reason = "easy-ext would copy `must_use` to the impl")]
     fn about(mut self, kind: &str, name: &str) -> Self {
         self.message.insert_str(0, &format!("{kind} {name}: "));
         self.notes.subject = Some(name.to_owned());

@@ -6,7 +6,7 @@ use super::{Concern, ConsequenceKind, Context, ObjectChange, Plan, PlanVerdict, 
 
 /// Plans the change from one state to another.
 ///
-/// `context` has additional facts from the caller. It reports what its rules know. Whether the other changes are harmless needs whole objects: `rqchart::plan::plan` judges those.
+/// It reports what its rules know. Whether the other changes are harmless needs whole objects: `rqchart::plan::plan` judges those.
 pub fn plan(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sources, context: &Context) -> Plan {
     if objects.is_empty() && context.concerns.iter().all(|it| it.kind == ConsequenceKind::OnlyLabelled) {
         return Plan {

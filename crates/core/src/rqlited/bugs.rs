@@ -8,7 +8,6 @@ use super::{Version, version};
 
 /// A bug of rqlite.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Bug {
     /// The number of its issue or pull request in `rqlite/rqlite`.
     pub number: u32,
@@ -24,7 +23,6 @@ pub struct Bug {
 
 /// What helps against a bug, besides an upgrade.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Remedy {
     /// The chart does this.
     Chart(&'static str),

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use super::routes::rendered_routes;
 use super::services::services;
 use crate::diagnostic::{Code, Finding, Report};
-use crate::internal::POD_USERS;
 use crate::settings::{Auth, Duration, Issuer, ServiceType};
+use crate::topology::access::POD_USERS;
 use crate::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, Topology};
 
 /// Users must come either from values or from an existing Secret.

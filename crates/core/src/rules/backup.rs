@@ -4,9 +4,9 @@ use std::net::IpAddr;
 
 use super::policy::blocked_egress;
 use super::proxy;
+use crate::capacity::volume::BACKUP_TOLERANCE;
 use crate::capacity::{Capacity, Resource, gibibytes, size_text};
 use crate::diagnostic::{Code, Finding, Report, dotted};
-use crate::internal::BACKUP_TOLERANCE;
 use crate::rqlited::Version;
 use crate::settings::{AutomaticBackup, Restore, S3};
 use crate::topology::{Place, Topology, contains_parent, lies_in};

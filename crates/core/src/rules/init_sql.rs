@@ -1,9 +1,9 @@
 //! Rules about the SQL for the first start.
 
 use crate::diagnostic::{Code, Finding, Report};
-use crate::internal::LARGE_STACKS;
 use crate::settings::InitSql;
 use crate::sql::{self, Pragma, Statement, Volatile};
+use crate::topology::limits::LARGE_STACKS;
 use crate::topology::{Place, Topology};
 
 /// `kubectl apply` repeats the ConfigMap in an annotation, which may have 256 kB. The scripts and escapes take some of that.

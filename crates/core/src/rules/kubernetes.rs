@@ -120,7 +120,7 @@ pub(super) fn fields(topology: &Topology, findings: &mut Vec<Finding>) {
     for field in FIELDS.iter().filter(|field| topology.kube_version < minor_version(field.enabled)) {
         for path in (field.settings)(topology) {
             findings.push(if topology.kube_version < minor_version(field.added) {
-                too_old(topology, path, field.feature, field.added).into()
+                too_old(topology, path, field.feature, field.added)
             } else {
                 let Field { feature, enabled, gate, .. } = field;
                 let message = format!("before Kubernetes 1.{enabled}, {feature} needs the feature gate {gate}");

@@ -21,7 +21,7 @@ pub(super) fn all(values: &Value) -> Vec<Finding> {
 }
 
 fn error(code: Code, path: &str, message: String) -> Finding {
-    Finding::error(code, path, message).into()
+    Finding::error(code, path, message)
 }
 
 /// Mirrors often have a path, which belongs to the repository.

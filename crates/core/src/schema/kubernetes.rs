@@ -87,7 +87,7 @@ pub fn lint_parts_of(kind: &str, object: &Value) -> Vec<Finding> {
         let is_empty = |value: &Value| value.is_null() || value == "" || value == 0 && it.path.ends_with("/hostPort");
         object.pointer(&it.path).is_some_and(is_empty)
     };
-    parts.flat_map(|(path, form)| lint_part(object, &path, form)).filter(|it| !is_unset(it)).map(Into::into).collect()
+    parts.flat_map(|(path, form)| lint_part(object, &path, form)).filter(|it| !is_unset(it)).collect()
 }
 
 /// Compares a part with its schema. A part that is missing is fine.

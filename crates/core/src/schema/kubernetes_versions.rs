@@ -71,7 +71,7 @@ fn finding(path: &str, keys: &str, version: KubeVersion) -> Option<Finding> {
     if is_before(*added) {
         let message = format!("this field needs Kubernetes 1.{added}, and the manifests are for {major}.{minor}");
         let hint = "remove it, or set --kube-version to the version of your cluster";
-        return Some(Finding::warning(Code::KubernetesTooOld, path, message).with_hint(hint).into());
+        return Some(Finding::warning(Code::KubernetesTooOld, path, message).with_hint(hint));
     }
     let message = format!("Kubernetes {major}.{minor} drops this field without the feature gate {gate}");
     enabled.is_none_or(is_before).then(|| Finding::about_feature_gate(path, message))

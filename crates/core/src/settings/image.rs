@@ -61,6 +61,7 @@ macro_rules! helper_image {
         $(#[$doc])*
         #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
         #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+        #[non_exhaustive]
         pub struct $name {
             /// The registry, or a mirror of it. `image.pullSecrets` apply here too.
             #[schemars(extend("x-rqchart" = { "level": "advanced", "group": $group, "effect": $effect }))]

@@ -15,6 +15,7 @@ macro_rules! resource_list {
         $(#[$doc])*
         #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
         #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+        #[non_exhaustive]
         pub struct $name {
             /// CPU in cores. null sets none.
             #[schemars(extend("examples" = ["2"]))]
@@ -49,6 +50,7 @@ macro_rules! resources {
         $(#[$doc])*
         #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
         #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+        #[non_exhaustive]
         pub struct $name {
             /// What must be free on a node to run the container.
             #[schemars(extend("x-rqchart" = { "level": $level, "group": $group, "effect": $effect }))]

@@ -9,7 +9,6 @@ use crate::topology::{PodSet, ProbeCheck, Topology};
 /// [`Behaviour::of`] is that of this chart. Change it to see what happens to clusters that are started or probed in other
 /// ways.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Behaviour {
     /// How a cluster is created, and how its members restart.
     pub founding: Founding,
@@ -33,7 +32,6 @@ pub struct Behaviour {
 
 /// How a cluster is created, and how its members restart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(alias = "bootstrap")]
 pub enum Founding {
     /// With `-bootstrap-expect`: ordinal 0 creates the cluster when all seeds are up. Seeds with data restart as members.
     Together,

@@ -55,7 +55,7 @@ pub fn single_faults(simulator: &Simulator) -> Vec<Finding> {
         let message = format!("a single fault {consequence}: scenario {name}{others}");
         let hint = format!("play it with these values: rqchart simulate --scenario {name} --output timeline");
         let finding = Finding::warning(Code::SingleFault, *setting, message).with_hint(hint);
-        findings.push(Finding { scenario: Some(name), ..finding.into() });
+        findings.push(Finding { scenario: Some(name), ..finding });
     }
     findings
 }

@@ -163,7 +163,6 @@ pub enum Ends {
 
 /// Names for pods by their role when the scenario begins: the leader, the other voter with the highest ordinal, and the
 /// remaining voter with the lowest one.
-#[doc(alias = "roles")]
 pub const PARTS: [&str; 3] = ["leader", "follower", "other"];
 
 impl Scenario {

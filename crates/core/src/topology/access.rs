@@ -19,12 +19,13 @@ pub const PROBE_USER: &str = "rqchart-probe";
 pub const BACKUP_USER: &str = "rqchart-backup";
 /// The user that pods log in as to join and leave the cluster, and to tell each other which changes were delivered.
 pub const MEMBER_USER: &str = "rqchart-member";
+/// The users that pods log in as.
+pub const POD_USERS: [&str; 3] = [PROBE_USER, MEMBER_USER, BACKUP_USER];
 /// The permission without which followers refuse to hear which changes were delivered. Only [`MEMBER_USER`] needs it.
 pub const CDC_PERMISSION: &str = "cdc-hwm-update";
 
 /// Who may use the HTTP API, and which connections are encrypted.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Access {
     /// Whether the HTTP API requires a user and password.
     #[serde(skip)]
@@ -53,7 +54,6 @@ pub struct Access {
 
 /// A rendered Secret with rqlited's users.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct UsersSecret {
     /// The Secret's name.
     #[serde(skip)] // part of its metadata

@@ -12,7 +12,6 @@ use crate::settings::{Duration, Membership, Otlp, Rqlite, Tls, Values};
 
 /// An argument of rqlited.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Argument {
     /// The argument, such as `-raft-snap=16384`.
     pub text: String,

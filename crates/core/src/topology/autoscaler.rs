@@ -8,8 +8,6 @@ use crate::settings::{Autoscaling, Metric, Object};
 
 /// A HorizontalPodAutoscaler.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
-#[doc(alias("HPA", "HorizontalPodAutoscaler"))]
 pub struct Autoscaler {
     /// The name of the StatefulSet that it scales.
     pub target: String,

@@ -44,7 +44,6 @@ pub struct Backup {
     pub uploads: Vec<(&'static str, Place)>,
     /// The backup that a new cluster restores, by the JSON pointer of the setting. Again only the first one counts.
     #[serde(skip)]
-    #[doc(alias = "restore")]
     pub begins_with: Vec<(&'static str, Place)>,
     /// The CronJob that takes backups, if it has a schedule.
     pub scheduled: Option<Scheduled>,
@@ -52,7 +51,6 @@ pub struct Backup {
 
 /// The place of a backup.
 #[derive(Debug, Clone, PartialEq)]
-#[doc(alias = "store")]
 pub enum Place {
     /// An object in an S3 bucket.
     S3(S3),
@@ -64,7 +62,6 @@ pub enum Place {
 
 /// The CronJob that takes backups through the API and tests each of them.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Scheduled {
     /// The CronJob's schedule and history.
     pub spec: ScheduleSpec,
@@ -99,7 +96,6 @@ pub struct Scheduled {
 /// Fields of the CronJob's `spec`, with Kubernetes' names.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ScheduleSpec {
     /// When a job starts, in cron's syntax.
     pub schedule: String,
@@ -120,8 +116,6 @@ pub struct ScheduleSpec {
 
 /// The PersistentVolumeClaim for scheduled backups.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
-#[doc(alias = "PVC")]
 pub struct BackupClaim {
     /// The volume's size.
     pub size: Quantity,

@@ -8,8 +8,6 @@ use crate::settings::{EvictionPolicy, ReaderBudget, Share, Values};
 
 /// A PodDisruptionBudget.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-#[doc(alias("PDB", "PodDisruptionBudget"))]
 pub struct Budget {
     /// `maxUnavailable` or `minAvailable`. It has both only if values set both, which a rule reports.
     pub limits: Vec<Limit>,
@@ -64,7 +62,6 @@ impl Limit {
     /// Returns how many of `replicas` pods may be evicted at once, or `None` if the limit is a percentage.
     ///
     /// The result is negative if `minAvailable` is higher than `replicas`.
-    #[doc(alias = "evictable")]
     pub fn away(&self, replicas: i64) -> Option<i64> {
         let Amount::Pods(pods) = self.pods else { return None };
         Some(if self.field == MAX_UNAVAILABLE { pods.min(replicas) } else { replicas - pods })

@@ -12,7 +12,6 @@ use crate::settings::{TlsSide, Values};
 
 /// A `Certificate` of cert-manager.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Certificate {
     /// The name of the Certificate and of its Secret.
     pub name: String,

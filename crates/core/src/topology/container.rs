@@ -12,7 +12,6 @@ pub(super) const SCRIPTS: &str = "/etc/rqlite";
 
 /// A volume that the chart adds to pods, and where its containers mount it.
 #[derive(Debug, Clone, PartialEq)]
-#[non_exhaustive]
 pub struct Mount {
     /// The volume's name in the pod.
     pub name: Cow<'static, str>,

@@ -72,7 +72,6 @@ pub struct TopologyDetails {
 
 /// Values as they were set. The rules use them to find settings that have no effect.
 #[derive(Debug, Clone, PartialEq)]
-#[non_exhaustive]
 pub struct Settings {
     /// The settings of `readers`.
     pub readers: Readers,

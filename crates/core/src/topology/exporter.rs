@@ -46,7 +46,6 @@ pub struct Exporter {
 /// A sidecar container of the chart, with Kubernetes' field names.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SideCar {
     name: String,
     image: String,

@@ -14,7 +14,6 @@ type TextMap = BTreeMap<String, String>;
 
 /// The labels and annotations that several objects share.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Metadata {
     /// Labels of every object.
     #[serde(skip)] // an object's metadata has them

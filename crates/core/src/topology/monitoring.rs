@@ -15,7 +15,6 @@ use crate::settings::{Object, Values};
 
 /// The objects for monitoring the cluster.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Monitoring {
     /// The metrics exporter, if it is enabled.
     pub exporter: Option<Exporter>,

@@ -20,7 +20,6 @@ const DATA_PATH: &str = "/rqlite/file";
 
 /// A pod template. All pods of a set have the same.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Pod {
     /// The full reference of rqlite's image.
     pub image: String,
@@ -86,7 +85,6 @@ pub struct Pod {
 
 /// The security contexts of a pod.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Security {
     /// The security context of the pod.
     pub pod: PodSecurity,
@@ -97,8 +95,6 @@ pub struct Security {
 /// Fields of a pod's `spec` that the database's pods and the chart's jobs have in common, with Kubernetes' names.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-#[doc(alias = "PodSpec")]
 pub struct Surroundings {
     /// The scheduler.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -136,8 +132,6 @@ impl Surroundings {
 /// More fields of the rqlite container, with Kubernetes' names.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-#[doc(alias("lifecycle", "envFrom"))]
 pub struct Conduct {
     /// ConfigMaps and Secrets whose keys become environment variables.
     #[serde(skip_serializing_if = "Vec::is_empty")]

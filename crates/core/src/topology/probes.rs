@@ -12,7 +12,6 @@ pub const MIN_SCRIPT_TIMEOUT: i64 = 30;
 
 /// The probes of the rqlite container.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Probes {
     /// The other probes start when this one has succeeded once.
     #[serde(rename = "startupProbe", skip_serializing_if = "Option::is_none")]

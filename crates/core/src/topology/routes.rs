@@ -81,7 +81,6 @@ pub struct Gateway {
 
 /// An HTTPRoute or a TLSRoute.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Route {
     /// The Gateways, or their listeners, that the route is attached to.
     pub parent_refs: Vec<Parent>,
@@ -100,7 +99,6 @@ pub struct Route {
 
 /// An entry of a route's `parentRefs`.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Parent {
     /// The API group of the parent.
     pub group: &'static str,

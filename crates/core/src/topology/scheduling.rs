@@ -6,7 +6,6 @@ use crate::settings::{Labels, Object, Spread, Toleration, TopologySpread, Values
 
 /// The fields of a pod template that decide on which nodes pods run.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Scheduling {
     /// The affinity from values, which replaces the anti-affinity below.
     #[serde(skip)] // templates get one affinity, made of these three fields
@@ -29,7 +28,6 @@ pub struct Scheduling {
 
 /// A node label of which pods should have different values, if possible.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct PreferredPlace {
     /// The node label.
     pub topology_key: &'static str,

@@ -32,7 +32,6 @@ pub struct Services {
 
 /// A Service with which clients reach rqlite's HTTP API.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Service {
     /// The Service's name.
     #[serde(skip)] // part of its metadata
@@ -56,7 +55,6 @@ pub struct Service {
 /// The fields of a Service other than its selector and ports, with Kubernetes' names.
 #[derive(Debug, Clone, Default, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ServiceSpec {
     /// The Service's type.
     #[serde(rename = "type")]
@@ -110,7 +108,6 @@ fn is_none(affinity: &SessionAffinity) -> bool {
 /// The IP families of a Service, with Kubernetes' field names.
 #[derive(Debug, Clone, Default, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Families {
     /// Whether the Service has one or two families.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -123,7 +120,6 @@ pub struct Families {
 /// Kubernetes' `sessionAffinityConfig`.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct AffinityConfig {
     /// The settings of affinity by client IP.
     #[serde(rename = "clientIP")]
@@ -133,7 +129,6 @@ pub struct AffinityConfig {
 /// The `clientIP` part of `sessionAffinityConfig`.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ClientIpConfig {
     /// How long a client's connections go to the same pod, in seconds.
     pub timeout_seconds: Int<1, 86400>,
@@ -141,7 +136,6 @@ pub struct ClientIpConfig {
 
 /// A headless Service, which gives the pods of a set their DNS names.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Headless {
     /// The Service's name.
     pub name: String,
@@ -158,7 +152,6 @@ pub struct Headless {
 
 /// A Service for a single pod.
 #[derive(Debug, Clone, PartialEq)]
-#[non_exhaustive]
 pub struct PerPodService {
     /// The pod's name.
     pub pod: String,

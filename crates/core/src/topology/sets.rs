@@ -12,7 +12,6 @@ use crate::settings::{Formation, Int, UpdateStrategy, Values};
 
 /// A StatefulSet with its pods, volumes, headless Service and disruption budget.
 #[derive(Debug, Clone, PartialEq)]
-#[non_exhaustive]
 pub struct PodSet {
     /// The StatefulSet's name. The names of its pods begin with it.
     pub name: String,
@@ -50,7 +49,6 @@ pub struct PodSet {
 /// Fields of a StatefulSet about replacing its pods, with Kubernetes' names.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Rollout {
     /// How long a pod must be Ready before the next one is replaced; `None` means that Kubernetes doesn't wait.
     #[serde(skip_serializing_if = "Option::is_none")]

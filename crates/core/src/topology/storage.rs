@@ -44,8 +44,6 @@ pub struct Storage {
 /// Fields of a claim's `spec`, with Kubernetes' names.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-#[doc(alias("PVC", "PersistentVolumeClaim"))]
 pub struct Claim {
     /// The VolumeAttributesClass.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -60,7 +58,6 @@ pub struct Claim {
 
 /// A PersistentVolume in a folder of a node.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct LocalVolume {
     /// The PersistentVolume's name.
     pub name: String,

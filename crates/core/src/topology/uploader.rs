@@ -12,7 +12,6 @@ use crate::settings::{Endpoint, EnvFrom, EnvName, EnvVar, PullPolicy, Remote, S3
 
 /// The container that uploads each scheduled backup. The rest of it is as in the container that makes the backup.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Uploader {
     /// The full reference of its image.
     pub image: String,

@@ -140,7 +140,7 @@ impl Cluster {
         drop(stage);
         has_begun.store(true, Ordering::Relaxed);
         let run = Box::pin(self.run_change(&now));
-        let revision = self.with_clients((&now.desired.release, options), now.loads_backup(), run).await?;
+        let revision = self.with_clients(&now.desired.release, now.loads_backup(), run).await?;
         self.end_given_up_restore(&now).boxed().await.map(|()| revision)
     }
 

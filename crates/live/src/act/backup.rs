@@ -28,8 +28,6 @@ const RETRIES: Duration = Duration::from_secs(15);
 
 /// A backup that may not come from a leader.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-#[doc(alias = "backup")]
 pub struct NewestCopy {
     /// The pod that it comes from.
     pub pod: String,

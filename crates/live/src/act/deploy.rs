@@ -95,7 +95,7 @@ impl Cluster {
         let unchanged = |error: Error| error.with_state(ReleaseState::Unchanged);
         Obstacle::check_ids(&options.allow).map_err(unchanged)?;
         let mut planning = self.begin_planning(desired).await.map_err(unchanged)?;
-        if let Some(unfinished) = planning.stage.find_unfinished(desired).await.map_err(unchanged)? {
+        if let Some(unfinished) = planning.stage.unfinished(desired).await.map_err(unchanged)? {
             if let Some(number) = desired.intent.rollback_to() {
                 self.options.step(&format!("Going back to revision {number}"));
             }

@@ -26,8 +26,6 @@ use writer::Writer;
 
 /// A temporary release for `rqchart test`, rendered and checked. Nothing is installed yet.
 #[derive(Debug)]
-#[non_exhaustive]
-#[doc(alias = "test release", alias = "smoke test")]
 pub struct Trial {
     /// Its random name.
     pub release: String,
@@ -42,7 +40,6 @@ pub struct Trial {
 
 /// The result of one test case.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CaseResult {
     /// Its description.
     pub name: &'static str,
@@ -54,7 +51,6 @@ pub struct CaseResult {
 
 /// How a test case has ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum CaseOutcome {
     /// It holds, and every node has all acknowledged rows.
     Passed,

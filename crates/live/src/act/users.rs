@@ -7,6 +7,7 @@ use base64::engine::general_purpose::STANDARD;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{ConfigMap, Pod, Secret, Service};
 use rqchart::Manifest;
+use rqchart::internal::connect;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::reads_key;
 use rqchart::internal::users::{ADDRESS_KEY, client_keys};
@@ -28,7 +29,6 @@ type Account = (Login, Vec<String>);
 
 /// A change of one user. `Debug` doesn't show it.
 #[derive(Clone)]
-#[non_exhaustive]
 pub enum UserEdit {
     /// Sets the permissions of a user. Only a new user gets the password.
     Grant(Username, Vec<Permission>, Password),
@@ -46,7 +46,6 @@ impl std::fmt::Debug for UserEdit {
 
 /// A checked change of the users' Secret. Nothing has changed yet.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct UsersChange {
     /// The name of the Secret.
     pub secret: String,
@@ -168,7 +167,7 @@ impl Release {
         let mut objects = self.api.list::<Service>("").await?;
         objects.extend(permitted(self.api.get::<ConfigMap>(&self.scripts).await)?.flatten());
         objects.push(set.clone());
-        Ok(rqchart::internal::connect::address(&objects))
+        Ok(connect::address(&objects))
     }
 }
 

@@ -24,6 +24,7 @@ use kube::api::LogParams;
 use rqchart::Manifest;
 use rqchart::internal::parts::{ObjectRole, database_workload};
 use rqchart::internal::plan::inventory::pod_selector;
+use rqchart::internal::plan::scripts_of;
 use rqchart::internal::views::ObjectExt as _;
 use serde_json::{Value, json};
 use tokio_tungstenite::WebSocketStream;
@@ -171,7 +172,7 @@ pub(crate) fn ordinal(set: &str, pod: &str) -> Option<u32> {
 
 /// Whether an object is a StatefulSet that runs rqlite with the chart's scripts.
 pub(crate) fn runs_rqlite(object: &Manifest) -> bool {
-    object.is_kind("StatefulSet") && rqchart::internal::plan::scripts_of(object).is_some()
+    object.is_kind("StatefulSet") && scripts_of(object).is_some()
 }
 
 /// Whether a StatefulSet is the pool of readers.

@@ -44,13 +44,11 @@ pub struct Registries {
     /// The file with Helm's logins, if it isn't in the usual place.
     pub config_file: Option<PathBuf>,
     /// Whether advice is for the plugin of Argo CD, which has variables but no flags.
-    #[doc(hidden)] // for the CLI
-    pub is_plugin: bool,
+    is_plugin: bool,
 }
 
 /// A chart from a registry.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct PulledChart {
     /// The chart.
     pub chart: Chart,
@@ -79,7 +77,8 @@ impl Registries {
     /// Loads the chart that the key `chart` of some values names: from a registry, or as [`Chart::load_for`] does.
     ///
     /// # Errors
-    /// As for [`pull`](Self::pull) and [`Chart::load_for`].
+    /// [`Refused`](crate::ErrorKind::Refused) if the chart is broken, or the address is wrong: there is no such version, or it isn't a
+    /// chart. Other kinds if the registry can't be used.
     ///
     /// # Example
     ///
@@ -105,21 +104,18 @@ impl Registries {
         Chart::load_for(values).map_err(|error| Error::refused(error.to_string()).with_source(error))
     }
 
+    /// Words its advice for the plugin of Argo CD, or for the CLI.
+    pub(crate) fn set_plugin(&mut self, is_plugin: bool) {
+        self.is_plugin = is_plugin;
+    }
+
     /// Pulls a chart, and verifies its digests and its version. With a digest, a chart in the user's cache needs no network.
-    ///
-    /// # Errors
-    /// [`Refused`](crate::ErrorKind::Refused) if the address is wrong: there is no such version, or it isn't a chart. Other kinds if the
-    /// registry can't be used.
-    pub async fn pull(&self, reference: &OciReference) -> Result<PulledChart> {
+    pub(crate) async fn pull(&self, reference: &OciReference) -> Result<PulledChart> {
         self.pull_into(&Cache::of_user(), reference).await
     }
 
     /// Does the same without the cache, which may have a digest from another address.
-    ///
-    /// # Errors
-    /// As for that function.
-    #[doc(hidden)] // for the CLI
-    pub async fn pull_without_cache(&self, reference: &OciReference) -> Result<PulledChart> {
+    pub(crate) async fn pull_without_cache(&self, reference: &OciReference) -> Result<PulledChart> {
         self.pull_into(&Cache(None), reference).await
     }
 

@@ -2,6 +2,7 @@
 
 use k8s_openapi::jiff::Timestamp;
 use rqchart_core::internal::manual::MANUAL;
+use rqchart_core::internal::plan::quoted;
 
 use crate::connect::commands::Commands;
 use crate::observe::certificates::x509::{Bundle, CLIENT_AUTH, SERVER_AUTH};
@@ -72,7 +73,7 @@ pub(crate) fn advice(tls: &PodTls, file: &PemFile, commands: &Commands) -> Strin
     match &file.issued_for {
         Some(name) => format!(
             "cert-manager writes this Secret, so correct its Certificate or its issuer: {}",
-            commands.kubectl(&format!("describe certificate {}", rqchart_core::internal::plan::quoted(name)))
+            commands.kubectl(&format!("describe certificate {}", quoted(name)))
         ),
         None => format!(
             "get a new certificate from the CA in {} ({MANUAL}/certificates.md), save it as tls.crt and tls.key, and run: {}",

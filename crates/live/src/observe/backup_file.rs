@@ -29,8 +29,6 @@ pub enum Source<'a> {
 
 /// A checked backup for a release that isn't installed yet.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
-#[doc(alias = "backup")]
 pub struct FirstCopy {
     /// Its name in the store.
     pub name: String,

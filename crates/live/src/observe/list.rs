@@ -20,7 +20,6 @@ use crate::observe::revision::{LABEL, Revision, RevisionStatus, newest, readable
 /// A release, as Kubernetes knows it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ReleaseSummary {
     /// Its name.
     pub name: String,

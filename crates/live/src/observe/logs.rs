@@ -8,6 +8,7 @@ use k8s_openapi::jiff::Timestamp;
 use kube::api::LogParams;
 use rqchart::Manifest;
 use rqchart::internal::objects::ManifestExt as _;
+use rqchart::internal::plan::inventory;
 use rqchart::internal::plan::unready_reason;
 use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
 
@@ -20,7 +21,6 @@ const PARALLEL: usize = 8;
 
 /// Which part of each log to read. The default is all of it.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct LogOptions {
     /// Only so many of the last lines.
     pub tail: Option<u32>,
@@ -32,7 +32,6 @@ pub struct LogOptions {
 
 /// The logs of a release.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct Logs {
     /// The lines of all containers, by the clocks of their nodes.
     pub lines: Vec<LogLine>,
@@ -42,7 +41,6 @@ pub struct Logs {
 
 /// A line of a container's log.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LogLine {
     /// When it was written.
     pub time: Timestamp,
@@ -68,7 +66,7 @@ impl Release {
     /// If pods can't be listed. A log that can't be read is in [`Logs::errors`].
     pub(crate) async fn logs(&self, options: &LogOptions) -> Result<Logs> {
         let mut pods = self.database_pods().await?;
-        let mut helpers = self.api.list::<Pod>(&rqchart::internal::plan::inventory::selector(self.name())).await?;
+        let mut helpers = self.api.list::<Pod>(&inventory::selector(self.name())).await?;
         // The pods of the database's jobs have the label that its NetworkPolicy selects.
         let is_of_database = |pod: &Manifest| pod.label("rqchart/pods-of").is_some() || pod.has_rqlite_label();
         helpers.retain(|pod| is_of_database(pod) && pods.iter().all(|known| known.name != pod.name));

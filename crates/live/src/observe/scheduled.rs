@@ -33,8 +33,6 @@ pub(crate) const TEST_VARIABLE: &str = "RQCHART_TRY";
 /// A backup that `backup.scheduled` has made.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-#[doc(alias = "backup")]
 pub struct ScheduledCopy {
     /// The name of its file, which ends with its time.
     pub name: String,
@@ -79,7 +77,6 @@ impl Release {
     ///
     /// # Errors
     /// If the release has no such backups, or the pod can't read them.
-    #[doc(alias = "list_backups")]
     pub(crate) async fn scheduled_copies(&self) -> Result<Vec<ScheduledCopy>> {
         let cron_job = self.required_cron_job().await?;
         let listing = self.jobs().with_store(&cron_job, |store| async move { store.list().await }).await?;

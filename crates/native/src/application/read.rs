@@ -48,7 +48,7 @@ pub(super) fn run<'a>(application: &'a Application, target: &Target) -> Result<S
     };
     let documents: Vec<_> = manifests.iter().zip(templates.iter().copied()).map(document).collect();
     // The reader of documents has lower limits, and later stages rely on it.
-    objects::parse(&documents).map_err(|findings| findings)?;
+    objects::parse(&documents)?;
     Ok(Stream { files, manifests, lines, templates, documents })
 }
 

@@ -39,12 +39,16 @@ impl Chart {
 #[easy_ext::ext(ChartSchemaExt)]
 pub impl Chart {
     /// Returns the same in draft 7, for editors. It accepts a file that leaves required keys to another one.
+    ///
+    /// # Errors
+    ///
+    /// If the chart's own schema is invalid.
     fn editor_schema(&self) -> Result<Value, Error> {
         let schema = embedded_file("values.schema.json").and_then(|text| text.parse().ok());
         self.add_custom(schema.expect("the built-in chart has a schema"), true)
     }
 
-    /// Parses [its own values](Self::own_values).
+    /// Parses [its own values](Chart::own_values).
     fn own_defaults(&self) -> Value {
         values::file("", self.own_values().unwrap_or_default().as_bytes()).into_values()
     }

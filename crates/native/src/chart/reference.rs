@@ -19,18 +19,7 @@ const EXAMPLES: &str =
     "write a path such as ../charts/shop, or oci://HOST/PATH:VERSION. For the built-in chart, write null";
 
 /// Where a chart is: the value of the key `chart`, or of `--chart`.
-///
-/// # Example
-///
-/// ```
-/// use rqchart::internal::chart::ChartReference;
-///
-/// let ChartReference::Registry(address) = "oci://registry.example.com/charts/shop:1.1.0".parse()? else { panic!() };
-/// assert_eq!((address.repository(), address.version()), ("charts/shop", Some("1.1.0")));
-/// # Ok::<(), rqchart::Findings>(())
-/// ```
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum ChartReference {
     /// A folder or an archive.
     Path(PathBuf),
@@ -89,7 +78,6 @@ impl fmt::Display for ChartReference {
 
 /// The chart that values name, and where they name it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct NamedChart {
     /// The chart as it was written. A path is relative to the file.
     pub reference: ChartReference,
@@ -105,14 +93,6 @@ impl NamedChart {
     /// # Errors
     ///
     /// If the value is neither a path nor a valid address. The finding has no location, because its line may have secrets.
-    ///
-    /// # Example
-    ///
-    /// ```
-    /// let values = rqchart::values::file("prod/shop.yaml", b"replicas: 3\nchart: ../charts/shop\n");
-    /// let named = rqchart::internal::chart::NamedChart::find(&values).unwrap().unwrap();
-    /// assert_eq!((named.reference.to_string().as_str(), named.line), ("../charts/shop", 2));
-    /// ```
     pub fn find(values: &Merged<'_>) -> Result<Option<Self>, Box<Finding>> {
         let reference = ChartReference::read(&values.values()[CHART_KEY])?;
         let location = values.locate(POINTER);
@@ -120,6 +100,10 @@ impl NamedChart {
     }
 
     /// Does the same for layers. It doesn't parse them if none can have the key.
+    ///
+    /// # Errors
+    ///
+    /// If the key has an invalid value.
     pub fn find_in(layers: &[Layer<'_>]) -> Result<Option<Self>, Box<Finding>> {
         // An escape can spell the key, too.
         let may_have_key = |layer: &Layer<'_>| layer.text().contains(CHART_KEY) || layer.text().contains('\\');

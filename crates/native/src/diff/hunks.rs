@@ -12,7 +12,6 @@ const CONTEXT: usize = 3;
 /// A group of changed lines, with a few unchanged ones around them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Hunk {
     /// The number of its first line in the old text, from 1.
     pub from_line: usize,
@@ -24,7 +23,6 @@ pub struct Hunk {
 
 /// A line of a hunk.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Line {
     /// Which text has the line.
     pub tag: Tag,

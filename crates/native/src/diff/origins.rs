@@ -3,7 +3,7 @@
 //! In: values. Out: for every line the settings that it depends on.
 //!
 //! Nothing is traced through the stages. Each setting gets another valid value, everything is rendered again, and the lines that
-//! differ then depend on it. So the result is right for any topology and template. [`diff`](crate::diff) works in the same way.
+//! differ then depend on it. So the result is right for any topology and template. `diff` works in the same way.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +25,6 @@ const MAX_SETTINGS: usize = 1_000;
 
 /// The settings behind each line of a release.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Origins {
     /// JSON pointers to the settings that any line depends on.
     pub settings: Vec<String>,
@@ -35,7 +34,6 @@ pub struct Origins {
 
 /// The settings behind each line of a document.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub struct DocumentOrigins {
     /// The template that renders it, such as `templates/statefulset.yaml`.
     pub template: String,
@@ -65,26 +63,7 @@ impl Origins {
 ///
 /// # Errors
 ///
-/// As for [`Renderer::render`].
-///
-/// # Example
-///
-/// ```
-/// use rqchart::internal::diff::origins::origins;
-/// use rqchart::{Chart, Renderer};
-/// use rqchart_core::release::{KubeVersion, Release};
-///
-/// let chart = Chart::embedded();
-/// let release = Release::new("rqdb", "default", chart.info().clone(), KubeVersion::DEFAULT).unwrap();
-/// let renderer = Renderer::new(chart)?;
-/// let values = serde_json::json!({ "labels": { "team": "storage" } });
-/// let documents = renderer.run(rqchart::Operation::Render, &values, &release)?.documents;
-/// let origins = origins(&renderer, &values, &release)?.unwrap();
-/// for (document, line) in origins.lines_of("/labels/team") {
-///     assert!(documents[document].text.lines().nth(line).unwrap().ends_with("team: storage"));
-/// }
-/// # Ok::<(), rqchart::Error>(())
-/// ```
+/// As for [`Input::run`](crate::Input::run).
 pub fn origins(renderer: &Renderer, values: &Value, release: &Release) -> Result<Option<Origins>, Error> {
     let Some(resolved) = renderer.resolve_if_valid(values, release)? else { return Ok(None) };
     let (reference, (topology, custom)) = (Reference::built_in(), &resolved);

@@ -25,25 +25,6 @@ pub fn check_release_name(name: &str) -> Option<Finding> {
 }
 
 /// Returns the files of a Helm chart that installs these documents, with their paths.
-///
-/// # Example
-///
-/// ```
-/// use rqchart::{Chart, Renderer};
-/// use rqchart::internal::export::helm;
-/// use rqchart_core::release::{KubeVersion, Release};
-///
-/// let chart = Chart::embedded();
-/// let info = chart.info().clone();
-/// let release = Release::new("rqdb", "default", info.clone(), KubeVersion::DEFAULT).unwrap();
-/// let rendering = Renderer::new(chart)?.render(&serde_json::json!({}), &release)?;
-///
-/// let files = helm::chart_files(&rendering.topology.unwrap(), &rendering.documents, &info);
-/// let text = |name: &str| files.iter().find(|(path, _)| path == name).map(|(_, text)| text.as_str());
-/// assert!(text("manifests/statefulset.yaml").unwrap().contains("kind: StatefulSet"));
-/// assert!(text("templates/statefulset.yaml").unwrap().contains("manifests/statefulset.yaml"));
-/// # Ok::<(), rqchart::Error>(())
-/// ```
 pub fn chart_files(topology: &Topology, documents: &[Document], chart: &ChartInfo) -> Vec<(String, String)> {
     let mut files = vec![
         ("Chart.yaml".to_owned(), description(topology, chart)),

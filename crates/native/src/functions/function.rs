@@ -42,7 +42,7 @@ pub struct Output {
 /// # Example
 ///
 /// ```
-/// use rqchart::internal::functions::{Clusters, function};
+/// use rqchart::cluster::{Clusters, function};
 /// use rqchart::{Chart, Renderer};
 ///
 /// let renderer = Renderer::new(Chart::embedded())?;
@@ -65,13 +65,14 @@ pub fn run(clusters: &Clusters<'_>, input: &str) -> Result<Output, Error> {
 }
 
 /// Does the same as [`run`], with the charts that the objects name.
+///
+/// # Errors
+///
+/// If a chart is broken.
 pub fn run_with(clusters: &Clusters<'_>, input: &str, load: &LoadChart<'_>) -> Result<Output, Error> {
     let Some(list) = ResourceList::read(input) else {
         let replaced = stream::replace_with(clusters, "<stdin>", input, load)?;
-        return Ok(Output {
-            text: replaced.text,
-            findings: replaced.findings.iter().map(|it| it.masked().into()).collect(),
-        });
+        return Ok(Output { text: replaced.text, findings: replaced.findings.iter().map(Finding::masked).collect() });
     };
     let mut findings = Findings::default();
     let mut rendered: Vec<Rendered> = Vec::new();
@@ -80,7 +81,7 @@ pub fn run_with(clusters: &Clusters<'_>, input: &str, load: &LoadChart<'_>) -> R
         let mut cluster =
             clusters.render_with(annotation(&item.object, "path").unwrap_or(&source), &item.text, load)?;
         let other = duplicate(rendered.iter().map(|rendered| &rendered.cluster), &cluster);
-        findings.extend(cluster.findings.drain(..).map(|it| it.masked().into()).chain(other), &item.object);
+        findings.extend(cluster.findings.drain(..).map(|it| it.masked()).chain(other), &item.object);
         let owner = format!("{}/{}", cluster.namespace, cluster.name);
         rendered.push(Rendered { place, object: &item.object, owner, cluster });
     }

@@ -25,13 +25,13 @@ impl ObjectText {
     pub(super) fn split(source: &str, text: &str) -> Result<Self, Vec<crate::Finding>> {
         let whole = values::document(source, text);
         if !is_readable(&whole) {
-            let mut findings: Vec<_> = whole.findings().iter().cloned().map(Into::into).collect();
+            let mut findings = whole.findings().to_vec();
             hide_secrets(&mut findings, &whole);
             mark_free_text(&mut findings, &whole);
             return Err(findings);
         }
         let outline = Outline::of(text, &[]).map_err(|refusal| {
-            vec![Finding::error(Code::UnsupportedYaml, "", format!("{source} can't be read: {refusal}")).into()]
+            vec![Finding::error(Code::UnsupportedYaml, "", format!("{source} can't be read: {refusal}"))]
         })?;
         Ok(match outline.and_then(|outline| outline.value("spec")) {
             Some(spec) => Self { envelope: clear(text, &spec), spec: keep(text, &spec) },

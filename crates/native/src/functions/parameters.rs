@@ -24,14 +24,6 @@ pub struct Parameter {
 /// Returns the announcement of the most important settings, for the page of an Application.
 ///
 /// `values` are those of the Application's cluster, which are announced as defaults. Secrets are never announced.
-///
-/// # Example
-///
-/// ```
-/// use rqchart::internal::functions::parameters;
-/// let announced = parameters::announce(&serde_json::json!({ "replicas": 5 }));
-/// assert_eq!((&announced[0]["name"], &announced[0]["string"]), (&"replicas".into(), &"5".into()));
-/// ```
 pub fn announce(values: &Value) -> Value {
     let reference = Reference::built_in();
     let values = reference.filled(values);
@@ -65,17 +57,6 @@ fn text(value: &Value) -> String {
 }
 
 /// Converts parameters to values, as JSON. Later parameters win. Unknown settings stay, so that validation reports them.
-///
-/// # Example
-///
-/// ```
-/// use rqchart::internal::functions::parameters::{Parameter, values};
-/// let parameter = |name: &str, text: &str| {
-///     Parameter { name: name.to_owned(), string: Some(text.to_owned()), ..Parameter::default() }
-/// };
-/// let values = values(&[parameter("replicas", "5"), parameter("image.tag", "10")]);
-/// assert_eq!(values, serde_json::json!({ "replicas": 5, "image": { "tag": "10" } }));
-/// ```
 pub fn values(parameters: &[Parameter]) -> Value {
     let mut values = Value::Object(Map::new());
     for Parameter { name, string, array, map } in parameters {

@@ -35,7 +35,7 @@ pub struct Replaced {
 /// # Example
 ///
 /// ```
-/// use rqchart::internal::functions::{Clusters, stream};
+/// use rqchart::cluster::{Clusters, stream};
 /// use rqchart::{Chart, Renderer};
 ///
 /// let renderer = Renderer::new(Chart::embedded())?;
@@ -51,6 +51,10 @@ pub fn replace(clusters: &Clusters<'_>, name: &str, text: &str) -> Result<Replac
 }
 
 /// Does the same as [`replace`], with the charts that the objects name.
+///
+/// # Errors
+///
+/// If a chart is broken.
 pub fn replace_with(clusters: &Clusters<'_>, name: &str, text: &str, load: &LoadChart<'_>) -> Result<Replaced, Error> {
     let mut replaced = Replaced { text: String::with_capacity(text.len()), clusters: Vec::new(), findings: Vec::new() };
     let mut copied = 0;
@@ -60,7 +64,7 @@ pub fn replace_with(clusters: &Clusters<'_>, name: &str, text: &str, load: &Load
         let (source, document) = with_source(name, &part);
         let Ok(object) = object else {
             // Read again, so that the finding has the line of its source.
-            replaced.findings.extend(cluster_object(&document).err().map(|finding| named(*finding, &source).into()));
+            replaced.findings.extend(cluster_object(&document).err().map(|finding| named(*finding, &source)));
             continue;
         };
         let mut cluster = clusters.render_with(&source, &document, load)?;

@@ -38,34 +38,13 @@ pub fn has_key(path: &str) -> bool {
 
 /// Converts merged values of the official chart.
 ///
+/// The names of new Secrets begin with `release`; without it, with the name that a `HelmRelease` or an `Application` has, or with
+/// `rqlite`.
+///
 /// # Errors
 ///
 /// All mistakes in the values, with their places.
-///
-/// # Example
-///
-/// ```
-/// use rqchart::values;
-/// use rqchart::internal::import::helm;
-///
-/// let values = values::file("values.yaml", b"replicaCount: 3\npersistence: { size: 20Gi }\n");
-/// let text = helm::convert(&values).unwrap().values("rqchart import helm values.yaml");
-/// assert!(text.contains("replicas: 3\n") && text.contains("storage:\n  size: \"20Gi\"\n"), "{text}");
-///
-/// let values = values::file("values.yaml", b"replicaCuont: 3\n");
-/// assert_eq!(helm::convert(&values).unwrap_err()[0].hint.as_deref(), Some("did you mean \"replicaCount\"?"));
-/// ```
-pub fn convert<'a>(merged: &'a Merged<'_>) -> Result<Imported<'a>, Vec<Finding>> {
-    convert_for(merged, None)
-}
-
-/// Converts as [`convert`] does. The names of new Secrets begin with `release`; without it, with the name that a `HelmRelease` or
-/// an `Application` has, or with `rqlite`.
-///
-/// # Errors
-///
-/// As for [`convert`].
-pub fn convert_for<'a>(merged: &'a Merged<'_>, release: Option<&str>) -> Result<Imported<'a>, Vec<Finding>> {
+pub fn convert<'a>(merged: &'a Merged<'_>, release: Option<&str>) -> Result<Imported<'a>, Vec<Finding>> {
     convert_values(merged, release).map_err(|findings| {
         // The mistakes of another kind of file would only mislead.
         let other_shape = |text: &str| Shape::from_text(text).filter(|shape| !shape.is_for_helm());

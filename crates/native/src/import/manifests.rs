@@ -34,7 +34,6 @@ use crate::{Manifest, Target, plan};
 
 /// Values that were derived from manifests.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Imported {
     /// The values. They have no password of a user.
     pub values: Value,
@@ -53,19 +52,6 @@ pub struct Imported {
 /// # Errors
 ///
 /// If there is no such release, or several.
-///
-/// # Example
-///
-/// ```
-/// use rqchart::{Target, render};
-/// use rqchart::internal::import;
-///
-/// let objects = render("{replicas: 5, storage: {size: 20Gi}}", &Target::new("rqdb", "db"))?.objects();
-/// let imported = import::manifests::convert(&objects, None)?;
-/// assert_eq!(imported.values, serde_json::json!({ "replicas": 5, "storage": { "size": "20Gi" } }));
-/// assert!(imported.differences.is_empty() && imported.target.name == "rqdb");
-/// # Ok::<(), rqchart::Findings>(())
-/// ```
 pub fn convert(objects: &[Manifest], release: Option<&str>) -> Result<Imported, Findings> {
     let error = |message: String, hint: &str| {
         Findings::from(vec![Finding::error(Code::InvalidValue, "", message).with_hint(hint)])

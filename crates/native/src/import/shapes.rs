@@ -16,7 +16,6 @@ const USE_MANIFESTS: &str = "use rqchart import manifests";
 
 /// A kind of file that people give to an import.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 #[allow(missing_docs, reason = "`error` describes each")]
 pub enum Shape {
     Helmfile,

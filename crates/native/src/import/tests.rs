@@ -46,7 +46,7 @@ fn both_imports_convert_flags_alike() {
     let flags = "[-fk, -raft-snap, '99', -raft-reap-node-timeout=72h, -auth=/a.json, -raft-log-level=info, -on-disk, -cdc-config=/b]";
     let values = format!("extraArgs: {flags}");
     let merged = values::file("values.yaml", values.as_bytes());
-    let from_values = helm::convert_for(&merged, Some("rqdb")).unwrap();
+    let from_values = helm::convert(&merged, Some("rqdb")).unwrap();
     let set = format!(
         "{{apiVersion: apps/v1, kind: StatefulSet, metadata: {{name: a}}, spec: {{template: {{spec: {{containers: [{{image: rqlite/rqlite, args: {flags}}}]}}}}}}}}"
     );
@@ -70,7 +70,7 @@ fn other_kinds_of_files_are_named() {
         ("apiVersion: v2\nname: shop\nversion: 1.0.0\n", "the Chart.yaml", "helm template"),
         ("apiVersion: apps/v1\nkind: StatefulSet\n", "a StatefulSet", "import manifests"),
     ] {
-        let findings = helm::convert(&values::file("old", text.as_bytes())).unwrap_err();
+        let findings = helm::convert(&values::file("old", text.as_bytes()), None).unwrap_err();
         assert!(
             matches!(&findings[..], [it] if it.message.contains(name) && it.hint.as_ref().unwrap().contains(hint)),
             "{findings:?}"

@@ -13,7 +13,6 @@ use crate::values::secrets::{Search, are_secret, contains_secret, is_secret_name
 /// One of a chart's own values that may be private: a text, a list of texts, or a number such as a PIN.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct OwnText {
     /// JSON pointer to the value.
     path: String,

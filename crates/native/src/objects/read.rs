@@ -53,14 +53,6 @@ fn parse_document(document: &Document) -> Result<Manifest, String> {
 ///
 /// A finding for each document that is not YAML, or not an object with `apiVersion`, `kind` and `metadata.name`, and for each
 /// object that is there twice.
-///
-/// # Example
-///
-/// ```
-/// let text = "apiVersion: v1\nkind: Service\nmetadata: {name: a}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: b}\n";
-/// let manifests = rqchart::internal::objects::parse_text("objects.yaml", text).unwrap();
-/// assert_eq!((manifests.len(), manifests[1].kind.as_str()), (2, "Secret"));
-/// ```
 pub fn parse_text(name: &str, text: &str) -> Result<Vec<Manifest>, Vec<Finding>> {
     parse_files([(name, text)])
 }
@@ -141,12 +133,6 @@ pub(crate) fn list_items(mut object: Value) -> Vec<Value> {
 
 /// Returns whether a text is meant as manifests and not as values: its first document that isn't empty has `apiVersion` or
 /// `kind`.
-///
-/// ```
-/// use rqchart::internal::objects::is_manifests;
-/// assert!(is_manifests("# a comment\n---\n---\nkind: Service\napiVersion: v1\n"));
-/// assert!(!is_manifests("replicas: 5\n"));
-/// ```
 pub fn is_manifests(text: &str) -> bool {
     documents::has_key(text, &["apiVersion", "kind"])
 }

@@ -1,7 +1,6 @@
 //! The facts that a caller gives to the planner.
 
 /// Facts that the objects don't show.
-#[doc(hidden)] // for rqchart-live and the CLI
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Options {
     /// See [`rqchart_core::internal::plan::Context::is_direct`].
@@ -13,7 +12,6 @@ pub struct Options {
 }
 
 /// What a plan is for.
-#[doc(hidden)] // for rqchart-live
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Scope {
     /// A whole change, or its first part.

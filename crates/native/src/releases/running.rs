@@ -11,7 +11,6 @@ use crate::objects::views::ObjectExt as _;
 
 /// A release that runs in a cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RunningRelease {
     /// Its name.
     pub name: String,
@@ -20,22 +19,6 @@ pub struct RunningRelease {
 }
 
 /// Returns the rqlite releases that the objects belong to, in their order.
-///
-/// # Example
-///
-/// ```
-/// let text = "\
-/// apiVersion: apps/v1
-/// kind: StatefulSet
-/// metadata:
-///   name: rqdb
-///   namespace: db
-///   labels: {app.kubernetes.io/name: rqlite, app.kubernetes.io/instance: rqdb}
-/// ";
-/// let objects = rqchart::internal::objects::parse_text("live.yaml", text).unwrap();
-/// let releases = rqchart::internal::plan::running_releases(&objects);
-/// assert_eq!((&*releases[0].name, releases[0].namespace.as_deref()), ("rqdb", Some("db")));
-/// ```
 pub fn running_releases(objects: &[Manifest]) -> Vec<RunningRelease> {
     let mut releases = Vec::new();
     for object in objects.iter().filter(|object| object.has_rqlite_label() || is_database(object)) {

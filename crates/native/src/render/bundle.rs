@@ -35,11 +35,6 @@ pub fn files(documents: &[&Document], chart_name: &str) -> Vec<(String, String)>
 pub const KUSTOMIZATION: &str = "Kustomization";
 
 /// Returns the text of a [`KUSTOMIZATION`] that lists files and folders beside it, in the order of their names.
-///
-/// ```
-/// let text = rqchart::internal::bundle::kustomization(["templates/statefulset.yaml"]);
-/// assert!(text.ends_with("\nkind: Kustomization\nresources:\n  - templates/statefulset.yaml\n"));
-/// ```
 pub fn kustomization<'a>(resources: impl IntoIterator<Item = &'a str>) -> String {
     // rqchart replaces only files that begin like this, so another comment would make it leave those of earlier versions alone.
     let mut text = "# rqchart updates this list until somebody edits this file.\n\
@@ -59,15 +54,6 @@ pub fn kustomization<'a>(resources: impl IntoIterator<Item = &'a str>) -> String
 /// # Panics
 ///
 /// When a file or the archive is larger than 4 GiB, or there are more than 65,535 files.
-///
-/// # Example
-///
-/// ```
-/// let files = [("values.yaml", "replicas: 5\n")];
-/// let archive = rqchart::internal::bundle::zip(&files);
-/// assert!(archive.starts_with(b"PK\x03\x04"));
-/// assert_eq!(archive, rqchart::internal::bundle::zip(&files));
-/// ```
 #[cfg(feature = "package")]
 pub fn zip(files: &[(impl AsRef<str>, impl AsRef<[u8]>)]) -> Vec<u8> {
     let mut archive = Vec::new();

@@ -33,13 +33,9 @@ pub(crate) use application::application_findings;
 pub use finished::{Finished, check_files, take_uploads};
 pub(crate) use finished::{MaskedFinding, check_objects};
 
-/// Checks the objects of a release. `topology` is what they were rendered from.
-pub fn findings(manifests: &[Manifest], topology: &Topology) -> Vec<Finding> {
-    findings_with(manifests, topology, &Value::Null, Operation::Lint)
-}
-
-/// The same for a chart with its own values. Each text among them may name an object that exists.
-pub(super) fn findings_with(
+/// Checks the objects of a release. `topology` is what they were rendered from. Each text among a chart's own values may name an
+/// object that exists.
+pub(super) fn findings(
     manifests: &[Manifest],
     topology: &Topology,
     custom: &Value,

@@ -101,7 +101,7 @@ impl OwnChart {
         if findings.is_empty() {
             let with_derived = job.derived_values.get().map(|derived| json!([job.custom, derived]));
             findings =
-                check::findings_with(&manifests, job.topology, with_derived.as_ref().unwrap_or(job.custom), operation);
+                check::findings(&manifests, job.topology, with_derived.as_ref().unwrap_or(job.custom), operation);
             for object in manifests.iter().zip(documents) {
                 output::locate_missing_namespace(&mut findings, object, || (*trace).as_ref());
                 findings.extend(output::check_fields(object, chart, operation, earlier, || (*trace).as_ref()));

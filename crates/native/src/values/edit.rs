@@ -80,18 +80,6 @@ pub fn edit(text: &str, path: &str, value: Option<&Value>) -> Result<String, Ref
 /// # Errors
 ///
 /// As for [`edit()`].
-///
-/// # Example
-///
-/// ```
-/// # use rqchart::internal::values::edit_then;
-/// # use serde_json::json;
-/// let values = edit_then("values.yaml", "replicas: 3\n", "/replicas", Some(&json!(5)), |_, merged| {
-///     merged.values().clone()
-/// })?;
-/// assert_eq!(values, json!({ "replicas": 5 }));
-/// # Ok::<(), rqchart::values::Refusal>(())
-/// ```
 pub fn edit_then<R>(
     name: &str,
     text: &str,

@@ -25,7 +25,7 @@ pub enum Layer<'a> {
     SetFile {
         /// The flag's argument.
         argument: &'a str,
-        /// The bytes of the files, in the order of [`set_file_paths`](super::set_file_paths).
+        /// The bytes of the files, in the order in which the argument names them.
         contents: &'a [Vec<u8>],
     },
     /// `--set-literal a=x,y`. The value is the rest of the argument, without escapes.

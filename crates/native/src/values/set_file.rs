@@ -14,13 +14,6 @@ use crate::encoding::decode;
 /// Returns the paths in an argument of `--set-file`, for the caller to read.
 ///
 /// If the argument has a mistake, returns the paths before it. [`merge()`](super::merge()) reports the mistake.
-///
-/// # Example
-///
-/// ```
-/// # use rqchart::internal::values::set_file_paths;
-/// assert_eq!(set_file_paths("tls.ca=ca.pem,scripts={a.sh,b.sh}"), ["ca.pem", "a.sh", "b.sh"]);
-/// ```
 pub fn set_file_paths(argument: &str) -> Vec<String> {
     let mut findings = Collector::default();
     let mut assignments = Assignments::new(Cursor::new(0, argument), ValueSyntax::Text);

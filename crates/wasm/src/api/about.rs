@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use rqchart::internal::chart::archive;
 use rqchart::internal::chart::examples;
 use rqchart::values;
 use rqchart_core::diagnostic::Code;
@@ -70,7 +71,7 @@ pub(super) fn about() -> About {
     About {
         version: env!("CARGO_PKG_VERSION"),
         chart: &chart().name,
-        archive: rqchart::internal::chart::archive::file_name(&rqchart::Chart::embedded()),
+        archive: archive::file_name(&rqchart::Chart::embedded()),
         rqlite: &chart().app_version,
         schema: schema::document(),
         defaults: Reference::built_in().defaults(),

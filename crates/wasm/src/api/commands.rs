@@ -1,5 +1,6 @@
 //! Commands and GitOps manifests that install the release.
 
+use rqchart::internal::chart::archive;
 use rqchart_core::internal::CHART_KEY;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -52,7 +53,7 @@ pub(super) fn commands(input: &Input) -> Result<Commands, String> {
     let names_chart = || super::changes::values(&input.text).is_some_and(|values| values[CHART_KEY].is_string());
     let mut chart = String::new();
     if input.release.chart.is_some() && !names_chart() {
-        chart = format!(" --chart {}", rqchart::internal::chart::archive::file_name(input.release.renderer()?.chart()));
+        chart = format!(" --chart {}", archive::file_name(input.release.renderer()?.chart()));
     }
     let (name, namespace) = (release.name.to_string(), release.namespace.to_string());
     let mut arguments = format!("{name} --namespace {namespace}{chart}");

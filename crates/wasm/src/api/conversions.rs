@@ -91,7 +91,7 @@ pub(super) fn convert(request: &ConvertRequest) -> Result<Conversion, String> {
 }
 
 fn convert_official(merged: &Merged<'_>, release: &str, pods: &PodPasswords) -> Result<Converted, Vec<Finding>> {
-    let imported = helm::convert_for(merged, Some(release))?;
+    let imported = helm::convert(merged, Some(release))?;
     let text = imported.values(&format!("rqchart import helm OLD-VALUES.yaml -r {release}"));
     let secrets = imported.secrets(pods);
     let secret_names = objects::parse_text(FILE, &secrets).unwrap_or_default().into_iter().map(|it| it.name).collect();
@@ -102,7 +102,7 @@ fn convert_official(merged: &Merged<'_>, release: &str, pods: &PodPasswords) -> 
 
 /// Whether values are meant for the official chart. `official_errors` are its findings, if it refuses them.
 fn fits_official_better(values: &Value, official_errors: Option<&[Finding]>) -> bool {
-    let mut own_errors: Vec<Finding> = schema::read(values).err().into_iter().flatten().map(Into::into).collect();
+    let mut own_errors: Vec<Finding> = schema::read(values).err().into_iter().flatten().collect();
     // The conversion takes `rqlite` for the key of an umbrella chart, and reads nothing else.
     if values["rqlite"].is_object() {
         own_errors.retain(|error| error.path.starts_with("/rqlite/"));

@@ -1,6 +1,7 @@
 //! The preview: findings, manifests and picture of a text of values.
 
 use rqchart::internal::input;
+use rqchart::internal::objects;
 use rqchart::internal::parts::Parts;
 use rqchart::internal::views::PodView;
 use rqchart::values::{Layer, Merged};
@@ -130,7 +131,7 @@ fn run_merged(
 
 /// Returns the result for a missing or broken chart. That must not hide the values.
 fn failed(reason: String) -> Rendered {
-    Rendered::failed(vec![Finding::error(Code::InvalidManifest, "", reason).into()])
+    Rendered::failed(vec![Finding::error(Code::InvalidManifest, "", reason)])
 }
 
 impl Preview {
@@ -206,7 +207,7 @@ fn entrances(rendered: &Rendered, objects: Vec<Manifest>) -> Vec<Entrance> {
 pub(super) fn lint(Input { release, text }: &Input) -> Result<Linted, String> {
     let known = render(release, text)?.findings;
     let linted = run(release, text, Operation::Lint)?;
-    let objects = rqchart::internal::objects::parse(&linted.documents).unwrap_or_default();
+    let objects = objects::parse(&linted.documents).unwrap_or_default();
     let workloads = workloads(&objects);
     let entrances = entrances(&linted, objects);
     let Rendered { findings, notes, .. } = linted;

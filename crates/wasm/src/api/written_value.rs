@@ -1,6 +1,7 @@
 //! Guesses which of a chart's own values a template has written into a field, so that the page can lead to it.
 
 use rqchart::Document;
+use rqchart::internal::objects;
 use rqchart_core::internal::CUSTOM;
 use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::diagnostic::{Finding, pointer};
@@ -18,7 +19,7 @@ pub(super) fn add_paths(findings: &mut [Finding], documents: &[Document], custom
         }
         let mut subjects = documents.iter().filter(|it| Some(it.name()) == finding.notes().subject.as_deref());
         let text = subjects.find_map(|document| {
-            let parsed = rqchart::internal::objects::parse(std::slice::from_ref(document)).ok()?;
+            let parsed = objects::parse(std::slice::from_ref(document)).ok()?;
             Some(parsed.first()?.object.pointer(finding.notes().field.as_ref()?)?.as_str()?.to_owned())
         });
         let line = finding.location.as_ref().map_or("", |at| &at.text);

@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use rqchart::internal::chart::ChartExt as _;
+use rqchart::internal::input;
 use rqchart::internal::{chart::archive, yaml_document};
 use rqchart::{Chart, values};
 use rqchart_core::internal::diagnostic::{dotted, pointer};
@@ -119,7 +120,7 @@ impl Extension {
     fn add_values(&mut self, copy: &Chart, base: &Chart) -> Result<(), Failure> {
         let read = |chart: &Chart| {
             let merged = values::file("values.yaml", chart.file("values.yaml").unwrap_or_default().as_bytes());
-            if rqchart::internal::input::has_error(merged.findings()) {
+            if input::has_error(merged.findings()) {
                 return Err(Failure::new("the copy's values.yaml can't be read: `rqchart lint --chart COPY` says why"));
             }
             Ok(merged.into_values())

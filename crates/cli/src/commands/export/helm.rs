@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use rqchart::internal::export::helm;
+use rqchart::internal::objects;
 use rqchart::internal::parts::helm_findings;
 use rqchart_core::settings::DnsLabel;
 
@@ -49,8 +50,8 @@ pub(super) fn run(args: &HelmArgs) -> Result<Verdict, Failure> {
     let rendered = release.run(Operation::Render)?;
     let mut findings = rendered.findings;
     let name = rendered.topology.as_ref().and_then(|topology| helm::check_release_name(&topology.release));
-    findings.extend(name.map(Into::into));
-    findings.extend(helm_findings(&rqchart::internal::objects::parse(&rendered.documents).unwrap_or_default()));
+    findings.extend(name);
+    findings.extend(helm_findings(&objects::parse(&rendered.documents).unwrap_or_default()));
     report::findings(&findings);
     let verdict = Verdict::from_findings(&findings, args.strict);
     let Some(topology) = rendered.topology.filter(|_| verdict == Verdict::Fine) else { return Ok(verdict) };

@@ -57,7 +57,6 @@ pub struct ObjectChange {
 
 /// A way in which a change that Kubernetes accepts harms a running cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Hazard {
     /// The object is removed, but pods still use it.
     StillUsed,
@@ -164,7 +163,7 @@ pub impl ObjectChange {
         self.role.is_some_and(ObjectRole::is_application)
     }
 
-    /// Returns what each of its [`fields`](Self::fields) is.
+    /// Returns what each of its [`fields`](ObjectChange::fields) is.
     fn changed_fields(&self) -> impl Iterator<Item = ChangedField> {
         self.fields.iter().map(FieldChange::field)
     }
@@ -230,6 +229,7 @@ pub impl FieldChange {
     }
 
     /// Marks the change as refused by Kubernetes.
+    #[allow(clippy::return_self_not_must_use, reason = "easy-ext would copy `must_use` to the impl")]
     fn refused(mut self) -> Self {
         self.refused = true;
         self

@@ -9,7 +9,6 @@ use super::target::{HelmRelease, ObjectRef};
 
 /// Facts about a release that its states don't contain.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Context {
     /// The consequences that the caller has found.
     pub concerns: Vec<Concern>,
@@ -38,7 +37,6 @@ pub struct Context {
 
 /// A controller that keeps a release equal to a repository.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum GitOps {
     /// Argo CD, with the name of its Application if the objects have it.
     ArgoCd(Option<String>),
@@ -64,7 +62,6 @@ impl fmt::Display for GitOps {
 
 /// A consequence that a [`State`](crate::plan::State) doesn't show, and what the steps do about it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Concern {
     /// The kind of the consequence, which gives its verdict.
     pub kind: ConsequenceKind,
@@ -82,12 +79,10 @@ pub struct Concern {
 
 /// What the steps do about a [`Concern`].
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Remedy {
     /// Nothing: the message is enough.
     None,
     /// Back up, change one pod as a canary, check it, and go on.
-    #[doc(alias = "canary")]
     OnePodFirst,
     /// Stop before anything changes. The text says what to do instead: `remove the flag`.
     Stop(String),

@@ -51,7 +51,6 @@ pub enum ChangedField {
 
 /// A field of a pod template.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(missing_docs, reason = "`container` and `volume` are names")]
 pub enum PodField {
     /// A container's memory limit, in bytes.
@@ -72,7 +71,6 @@ pub enum PodField {
 
 /// A field of a PVC or of a claim template.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(missing_docs, reason = "`to` is the new value")]
 pub enum ClaimField {
     /// The template is added or removed.

@@ -2,7 +2,6 @@
 
 /// What an object is for. `Roles::read` in the crate `rqchart` decides that, and all other code asks it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ObjectRole {
     /// The StatefulSet with the voters.
     Voters,

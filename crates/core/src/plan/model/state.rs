@@ -40,7 +40,6 @@ pub enum Strategy {
 
 /// How a port is protected.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[doc(alias("TLS", "mTLS"))]
 pub struct Traffic {
     /// Whether it uses TLS.
     pub tls: bool,
@@ -51,7 +50,6 @@ pub struct Traffic {
 /// The facts about a StatefulSet.
 #[derive(Debug, Clone, PartialEq)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
-#[doc(alias = "StatefulSet")]
 pub struct Set {
     /// The name, which is also the prefix of its pods' names.
     pub name: String,
@@ -107,7 +105,6 @@ pub struct Recovery {
 
 /// A PersistentVolumeClaim (PVC) that each pod of a StatefulSet has.
 #[derive(Debug, Clone, PartialEq)]
-#[doc(alias("PVC", "PersistentVolumeClaim", "volumeClaimTemplates"))]
 pub struct Claim {
     /// The name in the claim template.
     pub name: String,

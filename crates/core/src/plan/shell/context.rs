@@ -6,7 +6,6 @@ use super::quoted;
 
 /// Chooses a cluster as kubectl's flags do. The default is the current context.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct KubeContext {
     /// The context to use instead of the current one.
     pub name: Option<String>,

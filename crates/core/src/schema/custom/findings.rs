@@ -139,5 +139,5 @@ fn wrong_type(path: &str, value: &Value, types: &[&str]) -> Finding {
         Value::Object(_) => ("a mapping", types.contains(&"array").then_some("begin each entry with `- `")),
     };
     let finding = Finding::error(Code::WrongType, path, format!("expected {}, got {got}", expected.join(" or ")));
-    Finding { hint: hint.map(str::to_owned), ..finding }.into()
+    Finding { hint: hint.map(str::to_owned), ..finding }
 }

@@ -15,6 +15,7 @@ use k8s_openapi::api::core::v1::Service;
 use rqchart::Manifest;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::plan::inventory::api_version;
+use rqchart::internal::plan::scripts_of;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::internal::{GroupKind, kinds};
@@ -133,10 +134,7 @@ impl Run<'_> {
 
     /// Waits until the pods of a running StatefulSet can take a restart. Those from the ordinal `end` on don't matter.
     async fn wait_before_restart(&self, set: &Manifest, end: Option<u32>) -> Result<()> {
-        if !self.journal.kind.needs_healthy_cluster()
-            || set.as_set().replicas() == 0
-            || rqchart::internal::plan::scripts_of(set).is_none()
-        {
+        if !self.journal.kind.needs_healthy_cluster() || set.as_set().replicas() == 0 || scripts_of(set).is_none() {
             return Ok(());
         }
         // An earlier step may have deleted it, and pods can't be Ready until it is applied again.

@@ -90,9 +90,6 @@ impl Run<'_> {
         if self.journal.application_from.is_none() {
             return Ok(None);
         }
-        if self.options.keep_clients_away {
-            return Ok(Some("clients are kept away"));
-        }
         let (record, kind) = (&self.revision.application, self.journal.kind);
         let mut problems = self.revision.stranded_pods.clone();
         if kind.is_repair()

@@ -16,7 +16,6 @@ use crate::observe::scheduled::TEST_VARIABLE;
 
 /// What is known about a new or changed store of backups.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StoreCheck {
     /// Whether a test has failed.
     pub has_failed: bool,

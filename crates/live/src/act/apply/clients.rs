@@ -7,20 +7,17 @@ use crate::connect::cluster::Cluster;
 use crate::connect::gate::Reason;
 use crate::connect::kubernetes::runs_rqlite;
 use crate::error::Result;
-use crate::judge::change::ApplyOptions;
 
 impl Cluster {
     /// Runs a change. If it loads no backup, it first lets in the clients that an interrupted run has locked out.
     pub(super) async fn with_clients<T>(
         &self,
-        (release, options): (&str, &ApplyOptions),
+        release: &str,
         loads_backup: bool,
         work: impl Future<Output = Result<T>>,
     ) -> Result<T> {
         let gate = self.gate(release);
-        if options.keep_clients_away {
-            work.await
-        } else if loads_backup {
+        if loads_backup {
             gate.open_after(work.await).await
         } else {
             gate.open().await?;
@@ -33,9 +30,7 @@ impl Run<'_> {
     /// Returns why the Services for clients must be closed now.
     pub(super) fn closure(&self) -> Option<Reason> {
         let awaits_load = self.journal.unloaded_backup().is_some();
-        let may_be_empty = self.options.keep_clients_away
-            || self.journal.awaited_backup().is_some()
-            || awaits_load && !self.journal.keeps_data;
+        let may_be_empty = self.journal.awaited_backup().is_some() || awaits_load && !self.journal.keeps_data;
         may_be_empty.then_some(Reason::AwaitingData).or(awaits_load.then_some(Reason::ReplacingData))
     }
 

@@ -33,7 +33,6 @@ use crate::observe::revision::{
 
 /// The values that a release has now. `Debug` doesn't show them.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct CurrentValues {
     /// The values, with any passwords among them.
     pub values: Value,

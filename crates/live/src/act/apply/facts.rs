@@ -9,6 +9,7 @@ use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::internal::parts::Hook;
 use rqchart::internal::plan::inventory::{needs_classes, needs_volumes};
+use rqchart::internal::plan::scripts_of;
 use rqchart::internal::views::ObjectExt as _;
 
 use super::{optional, takeover};
@@ -187,9 +188,7 @@ impl Cluster {
             new.iter().filter(|set| runs_rqlite(set) && found.find(set).is_some()).cloned().collect();
         let mut sources = requirements_of(&objects);
         sources.retain(|it| {
-            it.kind == "Secret"
-                || it.kind == "ConfigMap"
-                    && objects.iter().all(|set| rqchart::internal::plan::scripts_of(set) != Some(&it.name))
+            it.kind == "Secret" || it.kind == "ConfigMap" && objects.iter().all(|set| scripts_of(set) != Some(&it.name))
         });
         if sources.is_empty() || found.pods.iter().all(|pod| !pod.has_condition("Ready")) {
             return Ok(Vec::new());

@@ -1,7 +1,6 @@
 //! Loads the scheduled backup that a new release starts from. It is the last step of the database.
 
 use super::run::Run;
-use crate::connect::gate::Reason;
 use crate::error::{Error, Result};
 use crate::observe::backup_file::Source;
 use crate::observe::revision::FirstBackup;
@@ -28,11 +27,7 @@ impl Run<'_> {
         self.revision.stranded_pods.clear();
         release.warn_of_early_backups().await;
         // Before the revision ends, so that the same command can still open the Services.
-        let gate = release.gate();
-        if self.options.keep_clients_away {
-            return gate.set_reason(Reason::AwaitingData).await;
-        }
-        gate.open().await?;
+        release.gate().open().await?;
         self.journal.first_backup.iter_mut().for_each(|backup| backup.is_done = true);
         Ok(())
     }

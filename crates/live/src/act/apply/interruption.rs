@@ -15,7 +15,6 @@ impl Cluster {
     ///
     /// # Errors
     /// If the lock is lost, or the revisions can't be read.
-    #[doc(alias = "cancel", alias = "SIGTERM")]
     pub(crate) async fn end_interrupted_wait(&self, release: &str) -> Result<Option<String>> {
         let work = async {
             let mut earlier = self.own_history(release).await?;

@@ -8,22 +8,13 @@ use crate::judge::change::{ApplyOptions, Desired, Unfinished, resume};
 use crate::observe::revision::{Journal, Revision, RevisionStatus, secret_name};
 
 impl Cluster {
-    /// Returns the interrupted run that must be finished before the release can get another state.
+    /// Returns the interrupted run that must be finished before the release can get another state. The caller checks the lock.
     ///
     /// [`deploy`](Self::deploy) finishes it by itself. Another state doesn't finish the steps of the application: [`apply`](Self::apply) ends them.
     ///
     /// # Errors
-    /// If the revisions can't be read, or that run is still running.
+    /// If the revisions can't be read.
     pub(crate) async fn unfinished(&self, desired: &Desired) -> Result<Option<Unfinished>> {
-        if Unfinished::find(&self.own_history(&desired.release).await?, desired).is_none() {
-            return Ok(None);
-        }
-        self.lock(&desired.release).check().await?;
-        self.find_unfinished(desired).await
-    }
-
-    /// The same, for a caller that has checked the lock.
-    pub(crate) async fn find_unfinished(&self, desired: &Desired) -> Result<Option<Unfinished>> {
         let history = self.own_history(&desired.release).await?;
         let Some((unfinished, last)) = Unfinished::find(&history, desired).zip(history.last()) else { return Ok(None) };
         // A hook may hang because the database is damaged. A new run repairs that, and then continues this one.
@@ -81,7 +72,7 @@ impl Cluster {
             }
             let loads_backup =
                 revision.journal.as_ref().is_some_and(|it| it.loads_backup() || it.unfinished_first_backup().is_some());
-            if let Some(reason) = found.closed.filter(|_| !loads_backup && !options.keep_clients_away) {
+            if let Some(reason) = found.closed.filter(|_| !loads_backup) {
                 self.options.warn(&opening_warning(reason, &self.commands(release)));
             }
             let run = Box::pin(async {
@@ -89,7 +80,7 @@ impl Cluster {
                 run.resume().await?;
                 if unfinished.is_desired { run.finish_application().await } else { run.end_before_application().await }
             });
-            self.with_clients((release, options), loads_backup, run).await
+            self.with_clients(release, loads_backup, run).await
         };
         self.lock(release).hold(work).await.map_err(|error| error.with_state(ReleaseState::Unfinished))
     }

@@ -6,6 +6,7 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use rqchart::Manifest;
 use rqchart::internal::parts::{Hook, take_hooks};
+use rqchart::internal::plan::scripts_of;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::{Action, ObjectRef};
 
@@ -252,7 +253,7 @@ impl<'a> Run<'a> {
             pods.list_metadata("statefulset.kubernetes.io/pod-name"),
             claims.list_metadata("")
         )?;
-        sets.retain(|set| rqchart::internal::plan::scripts_of(set).is_some() || set.release() == Some(self.release));
+        sets.retain(|set| scripts_of(set).is_some() || set.release() == Some(self.release));
         let is_related = |object: &&Manifest| sets.iter().any(|set| object.name.contains(&set.name));
         let related = pods.iter().chain(&claims).filter(is_related);
         Ok(sets.iter().chain(related).map(|object| object.uid().to_owned()).collect())

@@ -10,8 +10,6 @@ use crate::observe::scheduled::newest;
 
 /// A scheduled backup that was saved in a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-#[doc(alias = "backup")]
 pub struct SavedCopy {
     /// Its name in the store.
     pub name: String,

@@ -13,7 +13,6 @@ use crate::error::{Error, Result};
 
 /// What a dot command needs from the pod.
 #[derive(Debug, Clone, Copy)]
-#[non_exhaustive]
 pub enum PodTask<'a> {
     /// A command for rqlite's own shell.
     Command(&'a str),

@@ -2,6 +2,7 @@
 //!
 //! A line needs no semicolon. But running each line alone would delete all rows for `DELETE FROM t`, and then reject the next line, `WHERE id = 1`.
 
+use rqchart::internal::without_mark;
 use rqchart_core::internal::sql::{statements, tokens};
 use tokio::io::{AsyncBufReadExt as _, AsyncRead, BufReader};
 
@@ -51,7 +52,7 @@ pub(super) fn is_known_command(line: &str) -> bool {
 
 /// Whether a line is a command or complete SQL. The shell reports an unknown dot command, and goes on.
 fn is_whole(line: &str) -> bool {
-    is_dot_command(line.trim_start_matches('\u{feff}')) || statements(line).all(|statement| is_valid(statement.text))
+    is_dot_command(without_mark(line)) || statements(line).all(|statement| is_valid(statement.text))
 }
 
 fn words(statement: &str) -> impl Iterator<Item = &str> {

@@ -203,7 +203,7 @@ impl Request {
                     results[index] = answer;
                 }
                 ResultUse::Result(index) | ResultUse::Rows(index) if results[index] == json!({}) => {
-                    results[index] = answer
+                    results[index] = answer;
                 }
                 _ => {}
             }

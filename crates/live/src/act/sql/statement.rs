@@ -1,5 +1,6 @@
 //! Splits an input into statements and dot commands, and says what kind each is.
 
+use rqchart::internal::without_mark;
 use rqchart_core::internal::sql::{self, Pragma, begins_with, has_word, tokens};
 
 use super::flags;
@@ -15,7 +16,6 @@ const WRITING: &str = "application_id auto_vacuum incremental_vacuum optimize sc
 
 /// Where SQL comes from. That decides about semicolons, transactions and errors.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum SqlInput {
     /// Consecutive writes run in one transaction. The SQL can't begin a transaction itself.
     Command,
@@ -68,7 +68,7 @@ impl SqlInput {
     }
 
     pub(super) fn statements(self, text: &str) -> Vec<Statement<'_>> {
-        let text = text.trim_start_matches('\u{feff}');
+        let text = without_mark(text);
         let mut statements = Vec::new();
         let parts =
             if matches!(self, Self::Lines | Self::LinesUntilError) { text.lines().collect() } else { vec![text] };

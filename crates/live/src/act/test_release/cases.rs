@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::DeleteParams;
+use rqchart::internal::connect;
 use rqchart::internal::parts::Parts;
 use rqchart::internal::views::ObjectExt;
 
@@ -76,7 +77,7 @@ impl Cases<'_> {
             }
             Case::Replication => {}
             Case::Service => {
-                let Some(service) = rqchart::internal::connect::service(&three.objects) else {
+                let Some(service) = connect::service(&three.objects) else {
                     return skipped("the chart has none");
                 };
                 let release = self.release().await?;

@@ -119,6 +119,7 @@ pub(super) fn side_effect(release: &str, manifest: &Manifest, claims: &[&str]) -
 
 #[cfg(test)]
 mod tests {
+    use rqchart::internal::chart;
     use rqchart::values::Layer;
     use rqchart::{Target, render};
 
@@ -135,7 +136,7 @@ mod tests {
 
     #[test]
     fn every_example_can_be_tried_without_reaching_the_outside() {
-        for (name, text) in rqchart::internal::chart::examples() {
+        for (name, text) in chart::examples() {
             assert!(check(text, &[]).is_ok(), "{name}: {:?}", check(text, &[]));
         }
         let values =

@@ -156,7 +156,7 @@ async fn work_ends_when_another_run_has_the_lease() {
 async fn a_closure_is_told_the_progress() {
     let (sender, steps) = std::sync::mpsc::channel();
     let options = Options::default().with_progress(move |it| {
-        sender.send(matches!(it, Progress::Step(text) if text.as_str() == "Stopping the pods")).unwrap()
+        sender.send(matches!(it, Progress::Step(text) if text.as_str() == "Stopping the pods")).unwrap();
     });
     cluster(options, |_, _, _| Some((404, Value::Null)))
         .remove("a", Scope { with_volumes: false, with_hooks: true })

@@ -4,6 +4,7 @@ use std::io::{self, Write as _};
 use std::path::PathBuf;
 use std::{env, fs};
 
+use rqchart::internal::files;
 use tempfile::NamedTempFile;
 
 use super::path_variable;
@@ -24,7 +25,7 @@ impl Cache {
     }
 
     pub(super) fn read(&self, digest: &str) -> Option<Vec<u8>> {
-        rqchart::internal::files::read(&self.path(digest)?).ok().filter(|bytes| digest_of(bytes) == digest)
+        files::read(&self.path(digest)?).ok().filter(|bytes| digest_of(bytes) == digest)
     }
 
     pub(super) fn write(&self, bytes: &[u8]) {

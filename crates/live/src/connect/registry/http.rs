@@ -14,6 +14,7 @@ use hyper::{HeaderMap, Method, StatusCode, Uri};
 use hyper_rustls::HttpsConnectorBuilder;
 use hyper_util::client::legacy::Client;
 use hyper_util::rt::TokioExecutor;
+use rqchart::internal::files;
 use rustls::{ClientConfig, RootCertStore};
 use rustls_platform_verifier::Verifier;
 
@@ -167,7 +168,7 @@ impl Request {
 }
 
 fn read_authorities(file: &Path) -> Result<Vec<rustls::pki_types::CertificateDer<'static>>> {
-    let text = rqchart::internal::files::read(file).map_err(|error| Error::failed(error.to_string()))?;
+    let text = files::read(file).map_err(|error| Error::failed(error.to_string()))?;
     let authorities = Some(pem::certificates(&text)).filter(|authorities| !authorities.is_empty());
     authorities.ok_or_else(|| Error::failed(format!("{} has no certificate in the format PEM", file.display())))
 }

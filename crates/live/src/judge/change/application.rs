@@ -13,6 +13,7 @@ use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{Hook, Parts, PasswordChange};
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::ApplicationSteps;
+use rqchart_core::internal::kinds::install_rank;
 use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Fate, ObjectChange, ObjectRef, Plan};
@@ -252,7 +253,7 @@ pub(crate) fn with_application_of(state: &[Manifest], other: &[Manifest]) -> Vec
             objects.push(state.iter().find(|it| is_same(it, object) && passwords.needs(object, it)).unwrap_or(object));
         }
     }
-    objects.sort_by_key(|object| rqchart_core::internal::kinds::install_rank(&object.kind));
+    objects.sort_by_key(|object| install_rank(&object.kind));
     objects.into_iter().cloned().collect()
 }
 

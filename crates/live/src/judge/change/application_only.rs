@@ -48,7 +48,7 @@ impl Request<'_> {
         // A volume that is no longer rendered stays, so it is among the changes each time.
         let is_left_volume = |it: &ObjectChange| it.change == Fate::Removed && it.kind.starts_with("PersistentVolume");
         let changes_database = whole.objects.iter().any(|it| !it.is_application() && !is_left_volume(it));
-        let is_ordinary = !desired.is_paused() && !options.keep_clients_away && options.first_copy.is_none();
+        let is_ordinary = !desired.is_paused() && options.first_copy.is_none();
         // Otherwise the library promises a healthy database at the end.
         options.accept_stranded_pods
             && is_ordinary

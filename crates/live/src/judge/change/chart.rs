@@ -3,6 +3,7 @@
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::yaml_string;
 use rqchart::{Manifest, Target, render};
+use rqchart_core::internal::plan::BUILT_IN_CHART;
 use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::plan::ChartChange;
 
@@ -20,7 +21,7 @@ pub(super) fn change(history: &[Revision], desired: &Desired) -> Option<ChartCha
         (None, None) => return None,
         (Some(old), Some(new)) if old.has_same_files(new) => return None,
         (_, Some(new)) => new.to_string(),
-        (Some(_), None) => rqchart_core::internal::plan::BUILT_IN_CHART.to_owned(),
+        (Some(_), None) => BUILT_IN_CHART.to_owned(),
     };
     Some(ChartChange::new(old.map(ToString::to_string), new))
 }
@@ -66,7 +67,7 @@ fn warning(history: &[Revision], desired: &Desired, target: &Target) -> Option<S
     let new = match &desired.chart {
         Some(new) if new.name == old.name => return None,
         Some(new) => format!("the chart {new}"),
-        None => rqchart_core::internal::plan::BUILT_IN_CHART.to_owned(),
+        None => BUILT_IN_CHART.to_owned(),
     };
     let deletion = if deleted.is_empty() { String::new() } else { format!(", and deletes {}", names(&deleted)) };
     let advice = match (is_rollback, &desired.chart) {

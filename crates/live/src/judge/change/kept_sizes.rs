@@ -127,6 +127,7 @@ fn set(values: &mut Value, keys: &[&str], size: Value) {
 
 #[cfg(test)]
 mod tests {
+    use rqchart::internal::plan;
     use rqchart::{Target, render};
     use serde_json::json;
 
@@ -160,7 +161,7 @@ mod tests {
             let kept = keep_sizes(&mut manifests, &objects(&present));
             note_in_values(&mut earlier, &manifests, &kept);
             assert_eq!(kept.len(), count, "{present}");
-            assert!(rqchart::internal::plan::differences(&objects(&earlier), &manifests).is_empty(), "{earlier}");
+            assert!(plan::differences(&objects(&earlier), &manifests).is_empty(), "{earlier}");
         }
     }
 }

@@ -21,9 +21,6 @@ pub struct ApplyOptions {
     /// The others must have a quorum. With it, a change of only the application succeeds whatever state the database is in.
     /// [`Revision::stranded_pods`](crate::Revision::stranded_pods) says what is wrong.
     pub accept_stranded_pods: bool,
-    /// Whether the Services for clients are created closed, and stay so until a [restore](crate::Release::restore) or another change
-    /// opens them.
-    pub keep_clients_away: bool,
     /// The folder for the backups that steps take. The default is the current one.
     pub backup_folder: PathBuf,
     /// Whether to save a backup there before the hooks, unless the database is new.
@@ -73,7 +70,6 @@ impl Default for ApplyOptions {
             create_namespace: false,
             take_over: false,
             accept_stranded_pods: false,
-            keep_clients_away: false,
             backup_folder: PathBuf::from("."),
             back_up_before_hooks: false,
             no_hooks: false,

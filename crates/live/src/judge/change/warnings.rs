@@ -29,10 +29,9 @@ pub(super) fn about_rollback(request: &Request<'_>, plan: &Plan, record: &Applic
 }
 
 pub(super) fn about_release(request: &Request<'_>, kind: RunKind, awaits_backup: bool) -> Vec<String> {
-    let Request { options, facts, .. } = request;
+    let Request { facts, .. } = request;
     let mut warnings = Vec::new();
-    let opens_services = !awaits_backup && !options.keep_clients_away;
-    if opens_services && let Some(reason) = facts.found.closed {
+    if !awaits_backup && let Some(reason) = facts.found.closed {
         warnings.push(backups::opening_warning(reason, &facts.commands));
     }
     if given_up_sets(&facts.found, kind).into_iter().any(|set| scaled_in_from(set).is_some()) && !awaits_backup {

@@ -168,13 +168,14 @@ pub(crate) fn bytes(value: &Value) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use rqchart::internal::objects;
 
     #[test]
     fn either_annotation_marks_a_provisioned_volume() {
         for (key, expected) in [("storage-provisioner", true), ("selected-node", true), ("other", false)] {
             let metadata = format!("{{name: a, annotations: {{volume.kubernetes.io/{key}: b}}}}");
             let text = format!("{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {metadata}}}");
-            let claim = &rqchart::internal::objects::parse_text("claim", &text).unwrap()[0];
+            let claim = &objects::parse_text("claim", &text).unwrap()[0];
             assert_eq!(read_claim(claim, ClaimView(&Value::Null)).is_provisioned, expected, "{key}");
         }
     }
@@ -188,11 +189,7 @@ mod tests {
             ("spec: {volumeName: a}, status: {phase: Lost}", false),
         ] {
             let text = format!("{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {{name: a}}, {fields}}}");
-            assert_eq!(
-                may_have_data(&rqchart::internal::objects::parse_text("claim", &text).unwrap()[0]),
-                expected,
-                "{fields}"
-            );
+            assert_eq!(may_have_data(&objects::parse_text("claim", &text).unwrap()[0]), expected, "{fields}");
         }
     }
 }

@@ -13,6 +13,7 @@ use std::path::PathBuf;
 use rqchart::Manifest;
 use rqchart::internal::parts::Parts;
 use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::topology;
 use rqchart_core::plan::{Action, ObjectRef};
 use serde_json::Value;
 
@@ -262,7 +263,7 @@ pub(crate) fn checksum(objects: &[Manifest], hooks: &[Manifest]) -> String {
     };
     let mut texts: Vec<_> = Parts::read(objects).application.into_iter().chain(hooks).map(text).collect();
     texts.sort();
-    rqchart_core::internal::topology::checksum(texts.iter().map(String::as_str))
+    topology::checksum(texts.iter().map(String::as_str))
 }
 
 /// Returns the revision whose application is applied.

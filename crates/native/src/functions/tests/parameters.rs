@@ -1,3 +1,4 @@
+use rqchart_core::internal::schema::Reference;
 use serde_json::json;
 
 use super::super::parameters::{Parameter, announce, from_environment, values};
@@ -63,7 +64,7 @@ fn announced_defaults_change_nothing_and_are_no_secrets() {
     let own = json!({ "replicas": 5, "auth": { "probePassword": "hidden" }, "metrics": { "alerts": { "labels": { "a": "b" } } } });
     let announced = announce(&own);
     assert!(!announced.to_string().contains("hidden") && !announced.to_string().contains("Password"));
-    let reference = rqchart_core::internal::schema::Reference::built_in();
+    let reference = Reference::built_in();
     let filled = reference.filled(&own);
     for parameter in announced.as_array().unwrap() {
         let name = parameter["name"].as_str().unwrap();

@@ -1,3 +1,4 @@
+use rqchart_core::internal::topology::flag_name;
 use rqchart_core::release::{KubeVersion, Release};
 use serde_json::Value;
 
@@ -49,7 +50,7 @@ fn every_key_of_the_official_chart_is_known() {
 /// Converts values, and returns the result as text. Its own mistakes are errors.
 fn converted(old: &str) -> String {
     let merged = values::file("old.yaml", old.as_bytes());
-    convert(&merged).unwrap_or_else(|findings| panic!("{old}: {findings:?}")).values("COMMAND")
+    convert(&merged, None).unwrap_or_else(|findings| panic!("{old}: {findings:?}")).values("COMMAND")
 }
 
 /// Returns the values in a text.
@@ -76,13 +77,13 @@ fn each_value_changes_the_output_or_is_in_the_table() {
     let output = |old: &Value| {
         let text = old.to_string();
         let merged = values::file("old.yaml", text.as_bytes());
-        convert(&merged).map(|it| it.values("") + &it.secrets(&passwords(["a", "b", "c"])))
+        convert(&merged, None).map(|it| it.values("") + &it.secrets(&passwords(["a", "b", "c"])))
     };
     let before = output(&all);
     assert!(before.is_ok(), "{before:?}");
     for (keys, changed) in fields::changes(&all, false) {
         let place = match &keys.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-            ["extraArgs", flag] => vec!["flag", rqchart_core::internal::topology::flag_name(flag)],
+            ["extraArgs", flag] => vec!["flag", flag_name(flag)],
             ["extraEnv", rest @ ..] => [&["variable"], rest].concat(),
             keys => [&["pod", "spec"], keys].concat(),
         };
@@ -199,7 +200,7 @@ fn all_mistakes_are_found_in_the_old_values() {
         "replicaCuont: 3\nreplicaCount: many\npersistence: true\naffinity: {{a: '{{{{ .Release.Name }}}}'}}\n\
          readonly: {{replicaCount: 1, foo: 1}}\nconfig: {{backup: {{storage: {{secretAccessKey: [{secret}]}}}}}}\n"
     );
-    let findings = convert(&values::file("old.yaml", old.as_bytes())).unwrap_err();
+    let findings = convert(&values::file("old.yaml", old.as_bytes()), None).unwrap_err();
     let paths: Vec<_> = findings.iter().map(Finding::dotted_path).collect();
     let storage = "config.backup.storage.secretAccessKey";
     assert_eq!(paths, ["replicaCuont", "replicaCount", "persistence", "affinity.a", "readonly.foo", storage]);
@@ -216,7 +217,7 @@ fn all_mistakes_are_found_in_the_old_values() {
         ),
         ("service: {nodePort: 99999999}", "service.nodePort"),
     ] {
-        let findings = convert(&values::file("old.yaml", old.as_bytes())).unwrap_err();
+        let findings = convert(&values::file("old.yaml", old.as_bytes()), None).unwrap_err();
         assert_eq!(findings.iter().map(Finding::dotted_path).collect::<Vec<_>>(), [path], "{old}");
         assert!(findings[0].location.is_some(), "{findings:?}");
     }
@@ -233,7 +234,7 @@ fn secrets_are_in_the_manifests_and_not_in_the_values() {
                tls: {client: {enabled: true, cert: three, key: four, ca: five}}\n  \
                backup: {autoBackup: {enabled: true}, storage: {accessKeyId: six, secretAccessKey: seven}}\n";
     let merged = values::file("old.yaml", old.as_bytes());
-    let imported = convert(&merged).unwrap();
+    let imported = convert(&merged, None).unwrap();
     let passwords = passwords(["eight", "nine", "ten"]);
     let (text, secrets) = (imported.values("COMMAND\nreplicas: 9\rreplicas: 8"), imported.secrets(&passwords));
     for secret in ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"] {
@@ -271,7 +272,7 @@ fn no_value_is_converted_to_an_invalid_one() {
             old["readonly"]["persistence"] = json!({ "size": "5Gi" });
             let text = old.to_string();
             let merged = values::file("old.yaml", text.as_bytes());
-            if let Ok(imported) = convert(&merged) {
+            if let Ok(imported) = convert(&merged, None) {
                 let new = imported.values("COMMAND");
                 assert!(schema::read(&read(&new)).is_ok(), "{old}:\n{new}");
                 imported.secrets(&passwords(["a", "b", "c"]));
@@ -374,7 +375,7 @@ fn mistakes_in_a_wrapper_have_their_place_and_show_no_password() {
             "spec.valuesContent",
         ),
     ] {
-        let findings = convert(&values::file("old.yaml", old.as_bytes())).unwrap_err();
+        let findings = convert(&values::file("old.yaml", old.as_bytes()), None).unwrap_err();
         assert_eq!(findings.iter().map(Finding::dotted_path).collect::<Vec<_>>(), [path], "{old}");
         assert!(findings[0].location.is_some() && !format!("{findings:?}").contains("hunter2"), "{findings:?}");
     }

@@ -12,7 +12,6 @@ use crate::releases::running::scripts_of;
 
 /// An object without which a plan would be wrong.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct MissingObject {
     /// The namespace, if it is known.
     pub namespace: Option<String>,
@@ -47,7 +46,6 @@ pub fn missing_objects(objects: &[Manifest]) -> Vec<MissingObject> {
 
 /// A StatefulSet that isn't among the objects, although the scripts of its pods are.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct MissingSet {
     /// The namespace, if it is known.
     pub namespace: Option<String>,

@@ -24,7 +24,6 @@ pub const REVISION_OF: &str = "rqchart/revision-of";
 
 /// What a release may do with an object. The texts are clauses such as "it belongs to the release shop".
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Standing {
     /// It may change and delete it.
     Own,

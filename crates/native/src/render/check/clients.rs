@@ -65,7 +65,7 @@ impl Checker<'_> {
             };
             let message = format!("the pods of {} {} can't reach the database", pod.kind, pod.name);
             let warning = Finding::warning(Code::BlockedPort, "/networkPolicy/clients", message).with_hint(hint);
-            self.findings.push(ObjectFinding::complete(warning.into()));
+            self.findings.push(ObjectFinding::complete(warning));
         }
     }
 

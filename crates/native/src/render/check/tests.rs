@@ -54,7 +54,10 @@ fn findings(from: &str, to: &str) -> Vec<String> {
     let release = Release::new("db", "default", Chart::embedded().info().clone(), KubeVersion::DEFAULT).unwrap();
     let values = json!({ "extraVolumes": [{ "name": "users", "secret": { "secretName": "users" } }] });
     let topology = Topology::from_values(schema::read(&values).unwrap(), &release);
-    super::findings(&manifests, &topology).iter().map(|finding| finding.to_string().replace(TEMPLATE, "t")).collect()
+    super::findings(&manifests, &topology, &serde_json::Value::Null, crate::Operation::Lint)
+        .iter()
+        .map(|finding| finding.to_string().replace(TEMPLATE, "t"))
+        .collect()
 }
 
 #[test]

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::diagnostic::MAX_FINDINGS;
 use rqchart_core::internal::schema;
 
 use super::includes::{self, WrongInclude};
@@ -156,5 +157,5 @@ pub(super) fn check_fields<'t>(
         warning.notes_mut().field = Some(std::mem::take(&mut warning.path));
         warning.with_location(location).about(&manifest.kind, &manifest.name)
     };
-    warnings.into_iter().take(rqchart_core::internal::diagnostic::MAX_FINDINGS).map(located).collect()
+    warnings.into_iter().take(MAX_FINDINGS).map(located).collect()
 }

@@ -201,7 +201,7 @@ fn rendered(values: &Value) -> Rendered {
 fn findings(patches: &Value) -> Vec<String> {
     let rendering = rendered(&json!({ "patches": patches }));
     let findings = rendering.findings;
-    assert_eq!(rendering.documents.is_empty(), findings.iter().any(|it| it.is_error()));
+    assert_eq!(rendering.documents.is_empty(), findings.iter().any(rqchart_core::diagnostic::Finding::is_error));
     findings.iter().map(|finding| format!("{} {} {}", finding.severity, finding.code, finding.path)).collect()
 }
 

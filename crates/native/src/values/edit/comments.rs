@@ -9,7 +9,6 @@ use super::tree::{Entry, Node, Tree};
 
 /// The comments around a key. Each line begins with its `#`.
 #[derive(Debug, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub struct KeyComments {
     /// JSON pointer to the key.
     path: String,

@@ -21,18 +21,6 @@ use crate::values::Merged;
 /// # Errors
 ///
 /// As for [`edit()`](super::edit()). Also if there is no entry `from`, or the new key exists already.
-///
-/// # Example
-///
-/// ```
-/// # use rqchart::internal::values::move_then;
-/// let text = "list:\n  - a # one\n  - b\nlabels: { team: x } # ours\n";
-/// let moved = move_then("", text, "/list/1", "0", |text, _| text.to_owned())?;
-/// assert_eq!(moved, "list:\n  - b\n  - a # one\nlabels: { team: x } # ours\n");
-/// let renamed = move_then("", &moved, "/labels/group", "team", |text, _| text.to_owned())?;
-/// assert_eq!(renamed, "list:\n  - b\n  - a # one\nlabels: { group: x } # ours\n");
-/// # Ok::<(), rqchart::values::Refusal>(())
-/// ```
 pub fn move_then<R>(
     name: &str,
     text: &str,

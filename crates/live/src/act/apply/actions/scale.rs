@@ -1,6 +1,7 @@
 //! Sets the number of pods, or leaves that to an autoscaler.
 
 use rqchart::Manifest;
+use rqchart::internal::plan::scripts_of;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::ObjectRef;
 use serde_json::json;
@@ -22,7 +23,7 @@ impl Run<'_> {
     pub(super) async fn wait_before_scale_in(&self, set: &Manifest, count: u32) -> Result<()> {
         let leaving: Vec<_> =
             (count..set.as_set().replicas()).map(|ordinal| format!("{}-{ordinal}", set.name)).collect();
-        let needs_no_quorum = count == 0 || leaving.is_empty() || rqchart::internal::plan::scripts_of(set).is_none();
+        let needs_no_quorum = count == 0 || leaving.is_empty() || scripts_of(set).is_none();
         if needs_no_quorum || self.has_lost_its_voters(set).await? {
             return Ok(());
         }

@@ -1,3 +1,4 @@
+use rqchart_core::internal::topology::flag_name;
 use serde_json::{Value, json};
 
 use crate::import::manifests::{Imported, convert, select};
@@ -144,7 +145,7 @@ fn place<'a>(object: &Manifest, keys: &[&'a str]) -> Vec<&'a str> {
     let (root, rest): (&[&str], _) = match (object.kind.as_str(), keys) {
         ("Service", rest) => (&["service"], rest),
         (_, ["spec", "template", "spec", "containers", "db", "args", flag]) => {
-            return vec!["flag", rqchart_core::internal::topology::flag_name(flag)];
+            return vec!["flag", flag_name(flag)];
         }
         (_, ["spec", "template", "spec", "containers", "db", "volumeMounts", "rows", rest @ ..]) => (&["mount"], rest),
         (_, ["spec", "template", "spec", "containers", "db", rest @ ..]) => (&["container"], rest),
