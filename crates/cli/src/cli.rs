@@ -26,7 +26,10 @@ pub(crate) struct Cli {
     command: Command,
 }
 
+// Building the flags of all commands would take a fifth of a cold render, so clap defers that. A doc comment on a struct of
+// arguments would then replace the command's description.
 #[derive(Debug, Subcommand)]
+#[command(defer = true)]
 enum Command {
     /// Render the manifests of a release to standard output
     Template(template::TemplateArgs),

@@ -51,7 +51,7 @@ pub(super) fn translate(
         rest.push_back("--help".into());
     }
     done.extend(path.iter().map(|command| command.get_name().into()));
-    let (command, name) = (path.last().copied().unwrap_or(program), path.first().map_or("", |it| it.get_name()));
+    let (command, name) = (path.last().unwrap_or(program), path.first().map_or("", Command::get_name));
     if let Some(advice) = table::find_command(name, &next_word).filter(|_| command.has_subcommands()) {
         return Err(Failure::new(advice));
     }
@@ -75,12 +75,12 @@ pub(super) fn translate(
 
 /// Removes the names of the subcommands. So the flags that Helm takes before them come after them. Also returns the word at
 /// which they end.
-fn take_subcommands<'a>(program: &'a Command, arguments: &mut VecDeque<OsString>) -> (Vec<&'a Command>, String) {
-    let (mut path, mut index) = (Vec::<&Command>::new(), 0);
+fn take_subcommands(program: &Command, arguments: &mut VecDeque<OsString>) -> (Vec<Command>, String) {
+    let (mut path, mut index) = (Vec::new(), 0);
     while let Some(argument) = arguments.get(index).and_then(|it| it.to_str()) {
         let (name, value) = split(argument);
-        if let Some(command) = path.last().unwrap_or(&program).find_subcommand(argument) {
-            path.push(command);
+        if let Some(command) = path.last().unwrap_or(program).find_subcommand(argument) {
+            path.push(with_own_flags(command));
             arguments.remove(index);
         } else if let Some((needs_value, _)) = table::find_global(name) {
             index += 1 + usize::from(needs_value && value.is_none());
@@ -89,6 +89,13 @@ fn take_subcommands<'a>(program: &'a Command, arguments: &mut VecDeque<OsString>
         }
     }
     (path, String::new())
+}
+
+/// Returns a copy of a command whose deferred flags are there, without those that clap adds.
+fn with_own_flags(command: &Command) -> Command {
+    let mut command = command.clone().disable_help_flag(true).disable_help_subcommand(true);
+    command.build();
+    command
 }
 
 /// Splits `--name=value` and `-nvalue`.

@@ -35,6 +35,20 @@ mod tests {
     use crate::cli::Cli;
 
     #[test]
+    fn no_struct_of_arguments_replaces_the_description_of_its_command() {
+        let descriptions = |program: &Command| {
+            program
+                .get_subcommands()
+                .map(|it| (it.get_about().cloned(), it.get_long_about().cloned()))
+                .collect::<Vec<_>>()
+        };
+        let mut program = Cli::command();
+        let deferred = descriptions(&program);
+        program.build();
+        assert_eq!(descriptions(&program), deferred);
+    }
+
+    #[test]
     fn each_command_is_in_one_group() {
         for command in Cli::command().get_subcommands().filter(|command| !command.is_hide_set()) {
             let name = command.get_name();

@@ -5,6 +5,7 @@ use crate::failure::Failure;
 use crate::verdict::Verdict;
 
 #[derive(Debug, clap::Subcommand)]
+#[command(defer = true)]
 pub(super) enum Command {
     /// Install or change a release: run the preflight checks, and then the safe steps
     Apply(apply::ApplyArgs),
