@@ -327,6 +327,7 @@ impl Chart {
     }
 
     /// Whether this is one of the folders of the built-in chart. A chart of your own can also have `files`, and folders below `templates`.
+    #[cfg(feature = "load")]
     pub(crate) fn has_folder(path: &str) -> bool {
         matches!(path, "templates" | "scripts" | "examples" | "dashboards")
     }

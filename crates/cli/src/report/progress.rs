@@ -1,5 +1,6 @@
 //! Progress on terminals, while a command works.
 
+#[cfg(feature = "live")]
 use rqchart_core::internal::diagnostic::printable;
 use std::io::{self, IsTerminal, Write};
 use std::sync::mpsc::{self, RecvTimeoutError};

@@ -29,7 +29,7 @@ pub(super) fn about_rollback(request: &Request<'_>, plan: &Plan, record: &Applic
 }
 
 pub(super) fn about_release(request: &Request<'_>, kind: RunKind, awaits_backup: bool) -> Vec<String> {
-    let Request { facts, .. } = request;
+    let facts = &request.facts;
     let mut warnings = Vec::new();
     if !awaits_backup && let Some(reason) = facts.found.closed {
         warnings.push(backups::opening_warning(reason, &facts.commands));
