@@ -60,7 +60,8 @@ compare("errors have positions", mistaken.findings.map(({ code, line, column }) 
 ]);
 
 const examples = readdirSync(at("chart/examples")).map((name) => [name, readFileSync(at(`chart/examples/${name}`), "utf8")]);
-const command = "rqchart template rqdb --values new.yaml";
+const templateArguments = "rqdb --values new.yaml";
+const command = `rqchart template ${templateArguments}`;
 const yaml = (text) => call("manifests", { release, text }).stream;
 // The page has the consequences in the order of the program's text, and not of its JSON.
 const withTexts = ({ steps, consequences, ...plan }) => ({
@@ -71,7 +72,7 @@ const withTexts = ({ steps, consequences, ...plan }) => ({
 examples.forEach(([name, text], index) => {
   const [next, other] = examples[(index + 1) % examples.length];
   const [from, to] = [yaml(text), yaml(other)];
-  const { plan, markdown } = call("plan", { old: from, new: to, command });
+  const { plan, markdown } = call("plan", { old: from, new: to, arguments: templateArguments });
   const program = run("plan", file("old.yaml", from), file("new.yaml", to));
   compare(`${name} to ${next}`, withTexts(plan), withTexts(program));
   const printed = spawnSync(rqchart, ["plan", join(folder, "old.yaml"), join(folder, "new.yaml")], { encoding: "utf8" }).stdout;

@@ -30,10 +30,11 @@ pub(crate) struct LogsArgs {
 }
 
 pub(crate) fn run(args: &LogsArgs) -> Result<Verdict, Failure> {
-    let mut options = LogOptions::default();
-    options.tail = args.tail.or(args.since.is_none().then_some(TAIL));
-    options.since = args.since.map(|seconds| Duration::from_secs(seconds.into()));
-    options.previous = args.previous;
+    let options = LogOptions {
+        tail: args.tail.or(args.since.is_none().then_some(TAIL)),
+        since: args.since.map(|seconds| Duration::from_secs(seconds.into())),
+        previous: args.previous,
+    };
     args.cluster.run_on_release(async |release| {
         let logs = release.logs(&options).await?;
         let width = logs.lines.iter().map(|line| line.source.len()).max().unwrap_or(0);
