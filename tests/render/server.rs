@@ -126,6 +126,8 @@ impl Server {
             {
                 None
             }
+            // It also reads kubectl's JSON as YAML, where the line break U+0085 becomes a space.
+            Ok(_) if list(given).contains('\u{85}') => None,
             made => Some(("Helm 4", made?)),
         };
         for (tool, made) in [("kubectl", applied), ("Helm 3", install("create")?)].into_iter().chain(server_side) {
