@@ -1,12 +1,7 @@
 //! The Rust code of the user docs compiles. This file has a copy of each snippet, with the lines that the page leaves out.
 
 #![expect(dead_code, reason = "the snippets are only compiled")]
-#![expect(
-    clippy::print_stdout,
-    clippy::default_trait_access,
-    clippy::large_futures,
-    reason = "they are as on their pages"
-)]
+#![expect(clippy::print_stdout, clippy::default_trait_access, reason = "they are as on their pages")]
 
 use std::error::Error;
 
