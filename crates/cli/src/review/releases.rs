@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Component, Path, PathBuf};
 
 use rqchart::Target;
-use rqchart::internal::SecretSearch::Wide;
+use rqchart::internal::SecretSearch;
 use rqchart::internal::objects;
 use rqchart_core::diagnostic::Finding;
 
@@ -139,7 +139,7 @@ impl ReviewedRelease {
         (inputs, charts): (&Inputs, &Charts),
         running: Option<ReleaseName>,
     ) -> Result<Objects, Failure> {
-        let secrets = Wide;
+        let secrets = SecretSearch::Wide;
         let (place, charts) = (inputs.place.clone(), charts.clone());
         let mut choice = ReleaseChoice { name: self.name.clone(), place, charts, secrets };
         choice.complete(if self.fleet.is_some() { self.id.clone() } else { running });
