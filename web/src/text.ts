@@ -40,6 +40,8 @@ const SCENARIOS: Readonly<Record<string, string>> = {
 
 const listed = (objects: readonly Entrance[]): string => objects.map(({ kind, name }) => `the ${kind} ${name}`).join(" and ");
 
+const secretsNamed = (names: readonly string[]): string => `the ${names.length === 1 ? "Secret" : "Secrets"} ${names.join(" and ")}`;
+
 const workloadSize = ({ kind, replicas }: Workload): string => (typeof replicas === "number" ? `${kind}, ${plural(replicas, "pod", "pods")}` : kind);
 
 /** Returns the command that downloads a chart from a registry. The address must need no quotes. */
@@ -112,6 +114,7 @@ export const TEXT = {
     exposed: {
       application: (objects: readonly Entrance[]): string => `The application is exposed by ${listed(objects)}.`,
       database: (objects: readonly Entrance[]): string => `But the database is exposed by ${listed(objects)}.`,
+      withoutPassword: "But another object exposes the database, without a password.",
     },
     data: {
       title: "How much data?",
@@ -159,7 +162,8 @@ export const TEXT = {
     users: {
       title: "Do clients need a password?",
       titleBesideChart: "Does the database need a password?",
-      none: { title: "No", about: "Anyone who can reach the database can change it." },
+      none: { title: "No", about: "Only pods of the same namespace get in, and can change all data." },
+      beyondNamespace: "Anyone who can reach the database can change it.",
       password: { title: "Yes", about: "Users and their passwords are in a Secret." },
     },
     backup: {
@@ -216,12 +220,14 @@ export const TEXT = {
         secret: "Secret with the certificate for pods",
       },
       certificate: {
+        generated: { title: "Generated", about: "The rqchart CLI makes a certificate for this release, valid for ten years." },
         issuer: { title: "From cert-manager", about: "It also renews the certificate." },
         secret: { title: "From my Secret", about: "With tls.crt, tls.key and ca.crt." },
       },
       monitoring: {
         title: "Monitoring",
         about: "Metrics, alerts and a dashboard.",
+        turnsOnPolicy: "Metrics, alerts and a dashboard. It also turns on the NetworkPolicy, which protects the exporter’s password.",
         namespace: "Namespace of Prometheus",
         release: "Helm release of kube-prometheus-stack",
       },
@@ -357,7 +363,7 @@ export const TEXT = {
     thrown: (sentence: string): string => `The chart says: ${sentence}`,
     misplaced: "Say what the imported values are for",
     otherChart: "Add the package that the values name",
-    password: "Require a password: the database is exposed",
+    password: (entrance: string): string => `Require a password: ${entrance || "the chart"} exposes the database`,
     amount: "Enter the size of your database",
     store: "Choose the store that has your backup",
     tooSmall: (size: string, setting: string, limit: string): string => `${size} needs more room: ${setting} allows at most ${limit}`,
@@ -719,6 +725,21 @@ export const TEXT = {
       forgotten: (file: string): string => `You downloaded ${file} earlier. The passwords are in that file: this page doesn’t store them.`,
       read: "Read the passwords from the cluster",
       again: "Make new passwords",
+    },
+    generated: {
+      title: "Generate the Secrets",
+      about: (names: readonly string[]): string =>
+        `The pods need ${secretsNamed(names)}, which the manifests don’t contain. Run this once: each run makes new passwords and keys.`,
+      read: "Read the password of app",
+      byApply: (names: readonly string[]): string => `It also creates ${secretsNamed(names)}, and never overwrites an existing one.`,
+      notInFiles: (names: readonly string[]): string =>
+        `These files don’t contain ${secretsNamed(names)}. With a tool other than \`rqchart apply\`, run \`rqchart secrets\` first.`,
+    },
+    password: {
+      title: "Decide whether clients need a password",
+      about: "Your values don’t say that the database may run without a password. So `rqchart apply` asks you in a terminal, and refuses in a script.",
+      require: "Require a password",
+      open: "No password, only for its namespace",
     },
     movedSecrets: {
       title: "Create the Secrets from your old values",

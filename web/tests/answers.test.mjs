@@ -13,6 +13,7 @@ const bucket = { bucket: "company", region: "eu-west-1", credentialsSecret: { na
 /** Clusters that the quick start could have made. Every change that it offers for them must have a known effect. */
 const USUAL = {
   "the defaults": {},
+  "generated Secrets": { auth: { generate: true }, tls: { node: { generate: true } } },
   "users, a volume for backups and a host name": {
     formation: "parallel",
     auth: { existingSecret: "people" },
@@ -36,6 +37,7 @@ const UNUSUAL = {
   },
   "two ways in, and a small volume for backups": {
     storage: { size: "30Gi" },
+    auth: { existingSecret: "people" },
     backup: nightly({ volume: { size: "1Gi" } }),
     services: { client: { type: "LoadBalancer" } },
     ingress: { className: "nginx", hosts: [{ host: "a.company.test" }, { host: "b.company.test" }] },
@@ -148,13 +150,13 @@ describe("a new cluster", { skip }, () => {
     page.setData({ source: "none" });
   });
 
-  it("gets the two users of the tutorial", () => {
+  it("gets the two users of the manual", () => {
     const permissions = (more) => {
       const users = { secret: "users", username: "app", password: "a", others: ["c", "d", "e"], ...more };
       const secret = call("secrets", { namespace: "db", secrets: {}, users }).replaceAll(/[\s"\\]/g, "");
       return [...secret.matchAll(/username:(app|admin),[^[]*\[(.*?)\]/g)].map(([, name, list]) => `${name}=${list}`).join(" ");
     };
-    assert.equal(permissions({ adminPassword: "b" }), /rqchart users (.*) --passwords/.exec(read("docs/tutorial.md"))[1]);
+    assert.equal(permissions({ adminPassword: "b" }), /rqchart users (app=.*?) -n /.exec(read("docs/users.md"))[1]);
     assert.equal(permissions({}), "app=all");
   });
 
@@ -183,6 +185,8 @@ describe("a new cluster", { skip }, () => {
     for (const question of page.QUESTIONS) {
       for (const own of question.answers) {
         await begin();
+        // The password of an answer that exposes the database would stay.
+        await give(page.USERS, page.PASSWORD);
         await give(question, own);
         for (const toggle of own.switches ?? []) page.turn(toggle, true);
         for (const path of page.samples.value) await type(path, path.includes("Ranges") ? "10.0.0.0/8" : "mine");
@@ -218,6 +222,83 @@ describe("a new cluster", { skip }, () => {
   });
 });
 
+describe("who gets in", { skip }, () => {
+  async function begin(values) {
+    page.replaceDraft({ ...page.NEW_CLUSTER, text: JSON.stringify(values) });
+    await page.whenChecked();
+  }
+  const choose = (question, title) => give(question, question.answers.find((answer) => answer.title.endsWith(title)));
+  const clients = () => page.QUESTIONS.find(({ paths }) => paths.includes("/ingress"));
+  async function turnOn(title) {
+    page.turn(page.SWITCHES.find((toggle) => toggle.title === title), true);
+    await page.whenChecked();
+    assert.deepEqual(page.errors.value, []);
+  }
+
+  it("is the namespace without a password, and the users with one", async () => {
+    for (const auth of [{ generate: true }, { existingSecret: "people" }]) {
+      await begin({ auth });
+      await choose(page.USERS, "No");
+      assert.deepEqual(at("/auth"), { openTo: "namespace" });
+      await choose(page.USERS, "Yes");
+      assert.deepEqual(at("/auth"), auth);
+    }
+  });
+
+  it("needs a password once an answer exposes a new cluster, unless the values are open to all", async () => {
+    for (const title of ["by host name", "by IP address"]) {
+      for (const [auth, expected] of [
+        [{ openTo: "namespace" }, { existingSecret: "rqlite-users" }],
+        [{ generate: true, openTo: "namespace" }, { generate: true }],
+        [{ openTo: "all" }],
+      ]) {
+        await begin({ auth });
+        await choose(clients(), title);
+        assert.deepEqual([at("/auth"), page.errors.value], [expected ?? auth, []]);
+      }
+    }
+  });
+
+  it("is only a pod with the nodes' certificate, from any source", async () => {
+    const issuer = { name: "internal", kind: "ClusterIssuer" };
+    await begin({ tls: { client: { issuer } } });
+    await turnOn("TLS between pods");
+    assert.deepEqual(at("/tls/node"), { generate: true });
+    const sources = { Generated: { generate: true }, "cert-manager": { issuer, commonName: "rqlite-node" }, Secret: { secretName: "my-certificate" } };
+    for (const title of ["cert-manager", "Secret", "Generated", "Secret", "cert-manager", "Generated"]) {
+      await choose(page.NODE_TLS.question, title);
+      assert.deepEqual([at("/tls/node"), page.errors.value], [sources[title], []]);
+    }
+    for (const values of [{ tls: { node: { secretName: "own", mutual: false } } }, { tls: { node: { generate: true } }, image: { tag: "10.1.0" } }]) {
+      await begin(values);
+      await choose(page.NODE_TLS.question, "cert-manager");
+      assert.deepEqual([at("/tls/node/commonName"), page.errors.value], [undefined, []]);
+    }
+  });
+
+  it("is only Prometheus for an exporter with a password", async () => {
+    const networkPolicy = { enabled: false };
+    await begin({ networkPolicy, auth: { generate: true } });
+    await turnOn("Monitoring");
+    assert.deepEqual([at("/networkPolicy/enabled"), at(page.SCRAPER_NAMESPACE)], [true, "monitoring"]);
+    await begin({ networkPolicy });
+    await turnOn("Monitoring");
+    assert.equal(at("/networkPolicy/enabled"), false);
+    await choose(page.USERS, "Yes");
+    assert.deepEqual([at(page.SCRAPER_NAMESPACE), page.errors.value], ["monitoring", []]);
+  });
+
+  // Last, because the pasted cluster stays in the page.
+  it("is the user's decision if an answer exposes a running cluster", async () => {
+    await pasteCluster({});
+    await choose(clients(), "by host name");
+    assert.equal(at("/auth"), undefined);
+    assert.deepEqual(page.tasks.value[0], { text: "Require a password: ingress.hosts exposes the database", input: page.INPUTS.password });
+    await choose(page.USERS, "Yes");
+    assert.deepEqual(page.errors.value, []);
+  });
+});
+
 describe("a pasted cluster", { skip }, () => {
   for (const [name, values] of Object.entries({ ...USUAL, ...UNUSUAL })) {
     it(`with ${name} is unchanged after any one or two other answers and its own`, async () => {
@@ -250,6 +331,8 @@ describe("a pasted cluster", { skip }, () => {
       const known = new Set(page.findings.value.map(({ message }) => message));
       const problems = [];
       const check = (change) => {
+        // An exposed database without a password has no plan.
+        if (page.errors.value.length > 0 && page.tasks.value.some(({ input }) => input === page.INPUTS.password)) return;
         const unknown = planFrom(old).consequences.filter(({ id }) => id === "unknown-effect");
         const tooSmall = page.findings.value.filter(({ code, message }) => code === "invalid-quantity" && !known.has(message));
         problems.push(...[...unknown, ...tooSmall].map(({ object, path, message }) => `${change}: ${object ?? path}: ${message}`));

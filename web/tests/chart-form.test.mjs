@@ -93,6 +93,10 @@ test("a refused object leads to its field, and Download's message ends with the 
   await expectCount(page.locator(".notice"), 0);
   await fieldOf(page, "/custom/ingress/backend").fill("db");
   await page.getByRole("button", { name: "Require a password" }).click();
+  const question = page.getByRole("group", { name: "Does the database need a password?" });
+  await expectFocus(question.getByRole("radio", { name: "No" }));
+  await page.getByText("But another object exposes the database").waitFor();
+  await question.getByRole("radio", { name: "Yes" }).check();
   await page.getByText("But the database is exposed by the Ingress bookkeepings-web.").waitFor();
 }, LAPTOP);
 

@@ -232,14 +232,16 @@ it("a field that Kubernetes doesn't have yet is refused, but not one behind a fe
 
 const HOST = { hosts: [{ host: "db.company.test" }] };
 const USERS = { probePassword: "one", memberPassword: "two", users: [{ username: "ada", password: "correct-horse", permissions: ["all"] }] };
-const PASSWORD = "Require a password: the database is exposed";
+const password = (entrance) => `Require a password: ${entrance} exposes the database`;
 
 for (const [values, ...tasks] of [
-  [{ ingress: HOST }, PASSWORD],
-  [{ services: { client: { externalIPs: ["10.1.2.3"] } } }, PASSWORD],
-  [{ ingress: HOST, auth: { ...USERS, anonymous: ["query"] } }, PASSWORD],
+  [{ ingress: HOST }, password("ingress.hosts")],
+  [{ ingress: HOST, auth: { openTo: "namespace" } }, password("ingress.hosts")],
+  [{ ingress: HOST, auth: { openTo: "all" } }],
+  [{ services: { client: { externalIPs: ["10.1.2.3"] } } }, password("services.client.externalIPs")],
+  [{ ingress: HOST, auth: { ...USERS, anonymous: ["query"] } }, password("ingress.hosts")],
   [{ ingress: HOST, auth: { ...USERS, anonymous: ["ready"] } }],
-  [{ custom: { ingress: { enabled: true, backend: "db" } } }, PASSWORD],
+  [{ custom: { ingress: { enabled: true, backend: "db" } } }, password("Ingress bookkeepings-web")],
   [{ custom: { ingress: { enabled: true, hosts: ["bookkeepings-client.company.test"] } } }],
   [{ custom: { replicas: "two" } }, "Correct: custom.replicas"],
   [{ affinity: { podAffinty: {} } }, "Correct: affinity.podAffinty"],
@@ -247,7 +249,7 @@ for (const [values, ...tasks] of [
 ]) {
   it(`${JSON.stringify(values)} is ${tasks.length === 0 ? "ready after all checks" : "never ready"}`, { skip }, async () => {
     await open(JSON.stringify({ ...values, custom: { ...values.custom, adminPassword: "mine", env: [] } }));
-    await page.findRequirements(page.draft.value);
+    if (!page.isOutdated.value) await page.findRequirements(page.draft.value);
     assert.doesNotMatch(page.readiness.value.text, /^Ready/);
     await page.lint(page.draft.value);
     assert.doesNotMatch(page.readiness.value.text, /^Ready/);

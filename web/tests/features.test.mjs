@@ -39,7 +39,7 @@ const PROMISES = {
   "1 pod": ({ summary }) => summary.voters === 1,
   "3 pods": ({ summary }) => summary.voters === 3,
   "5 pods": ({ summary }) => summary.voters === 5,
-  "Anyone who can reach the database can change it.": ({ topology }) => !topology.users,
+  "Only pods of the same namespace get in, and can change all data.": ({ topology }) => !topology.users,
   Yes: ({ topology }) => topology.users,
   "A mistaken DELETE can’t be undone.": ({ topology }) => topology.backups.length === 0,
   "To S3": (result) => isNightly(result, "") && isOn(result, "scheduled-s3"),
@@ -52,6 +52,10 @@ const PROMISES = {
   "Elsewhere, by IP address": (result) => hasKind(result, "Service", "LoadBalancer") && result.topology.tls,
 };
 const keeps = ({ title, about }, result) => (PROMISES[title] ?? PROMISES[about])(result);
+
+const ACCEPTED_RISK = /openTo[^}]*"all"|allowAny|allowPlain/;
+/** These choices may contradict other settings. The engine's error then asks the user, because the page accepts no risk for them. */
+const RISKY = ["Only pods of the same namespace get in, and can change all data.", "Encrypt the backups"];
 
 async function open(values) {
   page.setDraft({ release: RELEASE, text: JSON.stringify(values) });
@@ -75,10 +79,12 @@ describe("each example and each pair of features", { skip }, () => {
       const check = (title, changes, holds) => {
         const result = preview(applied(values, changes));
         const errors = errorsOf(result);
+        if (ACCEPTED_RISK.test(JSON.stringify(changes)) && !ACCEPTED_RISK.test(JSON.stringify(values))) wrong.push(`${name}, ${title}: accepts a risk`);
+        if (errors.length > 0 && result.findings.every(({ severity, code }) => severity !== "error" || code === "open-access") && RISKY.includes(title)) return;
         if (errors.length > 0 || !holds(result)) wrong.push(`${name}, ${title}: ${errors.join("; ")}`);
       };
       for (const answer of page.QUESTIONS.flatMap(({ answers }) => answers).filter((one) => !one.isGiven(values))) {
-        check(answer.title, answer.changes(values, RELEASE), (result) => keeps(answer, result));
+        check(answer.title === "No" ? answer.about : answer.title, answer.changes(values, RELEASE), (result) => keeps(answer, result));
       }
       const ofAnswers = page.QUESTIONS.flatMap((question) => page.givenAnswer(question)?.switches ?? []);
       for (const toggle of [...page.SWITCHES, ...ofAnswers]) {

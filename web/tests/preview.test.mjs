@@ -76,7 +76,7 @@ test("only Production promises to survive a node, and Try it takes it back", asy
   await expectCount(promise, 0);
   await choose(page, "Production");
   await promise.waitFor();
-  await expectText(page.locator(".strip"), /Password.*Backups to S3/);
+  await expectText(page.locator(".strip"), /Password.*TLS between pods.*Backups to S3/);
   await choose(page, "Try it");
   await expectValues(page, "formation: parallel\n");
   await importValues(page, "replicas: 3\n", { isNew: false });
@@ -90,9 +90,9 @@ test("Download leads to a sample, and then names the Secrets", async (page) => {
   await page.getByRole("button", { name: "Download", exact: true }).click();
   await expectFocus(page.getByLabel("Bucket", { exact: true }));
   await page.getByLabel("Bucket", { exact: true }).fill("ours");
-  await expectText(readiness(page), /^Ready to apply once (?=.*2 Secrets)(?=.*1 Bucket).* exist$/);
+  await expectText(readiness(page), /^Ready to apply once (?=.*3 Secrets)(?=.*1 Bucket).* exist$/);
   assert.doesNotMatch(readFileSync(await (await downloadBy(page, "Download")).path(), "utf8"), /my-bucket/);
-  await page.getByText(/rqlite.yaml was downloaded. Ready to apply once .*2 Secrets/).waitFor();
+  await page.getByText(/rqlite.yaml was downloaded. Ready to apply once .*3 Secrets/).waitFor();
 }, LAPTOP);
 
 test("the bar and the findings give the same answer, and the bar says what happens", async (page) => {

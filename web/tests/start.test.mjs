@@ -1,11 +1,12 @@
 // Errands from start to end: a new cluster, a change of a running one, and a link that shows a failure.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { describe } from "node:test";
 import { answer, asRunning, contentOf, paste, render, run } from "./clusters.mjs";
 import {
-  checked, DEVICES, downloadBy, eventually, expectCount, expectFits, expectFocus, expectNoBarriers, expectTab, expectText, expectValue, expectValues, findings,
-  importValues, linked, open, replicas, RQCHART, screenshot, show, showHalf, skipWithoutProgram, stored, test, useBrowser,
+  checked, DEVICES, downloadBy, eventually, EXAMPLES, expectCount, expectFits, expectFocus, expectNoBarriers, expectTab, expectText, expectValue,
+  expectValues, findings, importValues, linked, open, replicas, RQCHART, screenshot, show, showHalf, skipWithoutProgram, stored, test, useBrowser,
 } from "./page.mjs";
 
 useBrowser();
@@ -211,8 +212,7 @@ test("Install has only the steps of the chosen tool, and a link keeps the tool a
   await other.close();
 }, { isNew: true, skip: skipWithoutProgram });
 
-test("answers that expose the database begin with HTTPS, and Install has their address", async (page) => {
-  await answer(page, "Yes");
+test("answers that expose the database begin with HTTPS and a password, and Install has their address", async (page) => {
   await answer(page, "by IP address");
   await expectValue(page.getByLabel("Addresses that may connect 1", { exact: true }), "192.0.2.0/24");
   await expectValue(page.getByLabel("Secret with the certificate for HTTPS", { exact: true }), "rqlite-tls");
@@ -226,6 +226,62 @@ test("answers that expose the database begin with HTTPS, and Install has their a
   await answer(page, "In this cluster");
   await expectText(page.locator(".address"), /http:\/\/rqlite-client\.default\.svc:4001$/);
   await expectValues(page, /^formation: parallel\s+auth:\s+existingSecret: rqlite-users\s*$/);
+}, { isNew: true });
+
+test("Install has the command for generated Secrets, unless rqchart apply creates them", async (page) => {
+  await importValues(page, readFileSync(`${EXAMPLES}/production.yaml`, "utf8"));
+  await show(page, "Install");
+  const commands = page.getByRole("region", { name: "Generate the Secrets" });
+  for (const tool of ["Helm", "Argo CD", "Flux", "kubectl"]) {
+    await page.getByRole("radio", { name: tool, exact: true }).check();
+    await expectText(commands, /^(rqchart secrets rqlite -n default .* \| kubectl create -f -\n){2}$/);
+    await expectText(findings(page).locator(".readiness"), /^Ready to apply once 2 Secrets exist$/);
+  }
+  await expectCount(page.locator(".secret-fields"), 0);
+  await expectNoBarriers(page);
+  await expectFits(page, "Install");
+  await screenshot(page, "generated-kubectl");
+  // The application reads keys that these Secrets have.
+  const lines = (await commands.textContent()).trim().split("\n");
+  const secrets = lines.map((line) => run(...line.split(" | ")[0].replaceAll("'", "").split(" ").slice(1))).join("");
+  const env = await page.getByRole("region", { name: "Add this to the container" }).textContent();
+  assert.deepEqual([...env.matchAll(/key: (.*)/g)].map(([, key]) => secrets.includes(`\n  ${key}: `)), [true, true, true]);
+  assert.ok(secrets.includes("name: rqlite-node-cert"));
+
+  await page.getByRole("radio", { name: "rqchart", exact: true }).check();
+  await expectSteps(page, ["Download your values", "Install the release, and wait for the pods", "Connect", "Test the backup", "Connect your application"]);
+  await page.getByText("It also creates the Secrets rqlite-users and rqlite-node-cert").waitFor();
+  await expectText(findings(page).locator(".readiness"), /^Ready to apply$/);
+  await screenshot(page, "generated-rqchart");
+}, { isNew: true, skip: skipWithoutProgram });
+
+test("a running cluster gets one command for a new generated Secret, in the steps of its plan", async (page) => {
+  await paste(page, asRunning(render("prod", PROTECTED, "--namespace", "data")));
+  await page.getByText("Nothing changes.").waitFor();
+  await page.getByRole("switch", { name: "TLS between pods" }).check();
+  await page.getByText("It also creates the Secret prod-node-cert").waitFor();
+  await page.getByRole("radio", { name: "kubectl", exact: true }).check();
+  await eventually(async () => assert.equal((await page.locator(".checklist").textContent()).match(/rqchart secrets prod/g)?.length, 1));
+}, { isNew: true, skip: skipWithoutProgram });
+
+test("the steps for rqchart apply ask about a password until the values have the answer", async (page) => {
+  const step = page.getByRole("heading", { name: "Decide whether clients need a password" });
+  await show(page, "Install");
+  await page.getByRole("radio", { name: "rqchart", exact: true }).check();
+  await step.waitFor();
+  await expectNoBarriers(page);
+  await screenshot(page, "password-step");
+  for (const [choice, line] of [
+    [page.getByRole("group", { name: "Do clients need a password?" }).getByRole("radio", { name: "No" }), "openTo: namespace"],
+    [page.getByRole("button", { name: "No password, only for its namespace" }), "openTo: namespace"],
+    [page.getByRole("button", { name: "Require a password" }), "existingSecret: rqlite-users"],
+  ]) {
+    await choice.click();
+    await expectCount(step, 0);
+    await expectValues(page, `formation: parallel\nauth:\n  ${line}\n`);
+    await page.getByRole("button", { name: "Undo" }).click();
+    await step.waitFor();
+  }
 }, { isNew: true });
 
 test("a new cluster has the parallel formation from the first preview", async (page) => {
@@ -379,7 +435,7 @@ test("the keyboard alone reaches the download in less than 40 keys", async (page
     do await press(key);
     while (!(await focused()).includes(text));
   };
-  await tabTo("Anyone who can reach the database");
+  await tabTo("Only pods of the same namespace");
   await press("ArrowRight");
   await tabTo("A mistaken DELETE");
   await press("ArrowRight");

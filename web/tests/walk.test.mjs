@@ -19,6 +19,9 @@ async function press(locator) {
 const tab = (page, name) => page.locator("[role=tab]").getByText(name, { exact: true });
 const cards = (page) => page.locator(".answer input");
 const switches = (page) => page.locator(".extra > .switch input");
+const passwordCards = (page) => page.locator('[name="question/auth"]');
+const hasPassword = (page) => passwordCards(page).last().isChecked();
+const answerPassword = (page, isWanted) => press(passwordCards(page).nth(Number(isWanted)));
 
 const TEXTS = { "#data-amount": ["300", "20", "9000", ""], '[id="set/storage/size"]': ["30Gi", ""], "#release input": ["shop", "db"], "#data-name": ["a.db"] };
 
@@ -46,8 +49,10 @@ const MOVES = [
     const given = pick(await page.locator(".answer :checked").all());
     const group = page.locator(`[name="${await given.getAttribute("name")}"]`);
     const own = group.nth(await group.evaluateAll((all) => all.findIndex((one) => one.checked)));
-    const all = await group.all();
+    const [all, hadPassword] = [await group.all(), await hasPassword(page)];
     for (const card of [pick(all), pick(all), own]) await press(card);
+    // The password of an answer that exposes the database stays.
+    if (!hadPassword) await answerPassword(page, false);
   },
   async (page, pick) => {
     const toggle = pick(await switches(page).all());
@@ -58,6 +63,8 @@ const MOVES = [
 
 /** Returns what the page shows, and checks that the values, the link and the command all give the shown manifests. */
 async function review(page, isNew = true) {
+  // An exposed database needs a password, and the first click on "No" writes that answer.
+  await answerPassword(page, (await hasPassword(page)) || (await page.getByText("lets anyone who can reach it").count()) > 0);
   await press(tab(page, "Manifests"));
   await press(tab(page, "All files"));
   const manifests = await page.locator("#file-panel").textContent();

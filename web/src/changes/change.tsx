@@ -1,19 +1,19 @@
 // The change of the running cluster: its effects, and the steps for the user's tool. Changes and Install show the same.
 import type { ComponentChildren } from "preact";
-import type { Commands } from "../engine/types.ts";
 import { hasPastedManifests } from "../state/comparison.ts";
 import { release } from "../state/draft.ts";
 import { existingValues, isRunning, isStateKnown, runningChart } from "../state/existing.ts";
+import { changingTool, hasChoice, manager, method } from "../state/method.ts";
 import { changesNothing, planning, verdict } from "../state/plan.ts";
 import { isGitOps } from "../state/tool.ts";
 import { ApplyCommand, CliCommand } from "../steps/cli-command.tsx";
+import { generatedNames } from "../steps/generated-secrets.tsx";
 import { type Guide, Prerequisites, ValuesStep } from "../steps/prerequisites.tsx";
 import { SecretsWarning } from "../steps/secrets-warning.tsx";
 import { Step } from "../steps/step.tsx";
 import { ToolQuestion } from "../steps/tool-question.tsx";
 import { TEXT } from "../text.ts";
 import { Snippet } from "../ui/snippet.tsx";
-import { changingTool, hasChoice, manager, method } from "./method.ts";
 import { isOtherChart, OtherChartNote } from "./other-chart.tsx";
 import { ChangedSettings, CopyPlan, PlanSteps, PlanView } from "./plan.tsx";
 
@@ -34,9 +34,9 @@ export function ClusterChange({ guide, children }: { guide: Guide | undefined; c
       <ol class="checklist">
         {hasSteps && (
           <>
-            <Prerequisites installation={guide?.installation} />
+            <Prerequisites installation={guide?.installation} generatesLater={method.value !== "commit"} />
             <ValuesStep />
-            {guide !== undefined && <ChangeStep commands={guide.commands} />}
+            {guide !== undefined && <ChangeStep {...guide} />}
           </>
         )}
         {children}
@@ -65,12 +65,12 @@ function Effects() {
   );
 }
 
-function ChangeStep({ commands }: { commands: Commands }) {
+function ChangeStep({ commands, installation }: Guide) {
   const [how, using, { planned }] = [method.value, changingTool.value, planning.value];
   return (
     <Step title={TEXTS.title}>
       {how === null && <p class="about">{TEXT.plan.working}</p>}
-      {how === "apply" && <ApplyCommand command={commands.apply} />}
+      {how === "apply" && <ApplyCommand command={commands.apply} generated={generatedNames(installation)} />}
       {how === "plan" && <CliCommand label={TEXTS.getSteps} command={commands.plan} about={TEXTS.aboutPlan(TEXT.install.tools[using])} />}
       {how === "steps" && planned !== null && <PlanSteps planned={planned} />}
       {how !== null && isGitOps(using) && (

@@ -4,7 +4,7 @@ import type { Access, Application, Route } from "../engine/types.ts";
 import { isForLaptop } from "../state/access.ts";
 import { picture } from "../state/results.ts";
 import { Step } from "../steps/step.tsx";
-import { username } from "../steps/users.tsx";
+import { applicationUser } from "../steps/users.tsx";
 import { TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
 import { Icon } from "../ui/icon.tsx";
@@ -61,7 +61,7 @@ export function ApplicationStep({ application, isNew }: { application: Applicati
   return (
     <Step title={title}>
       <p class="about">
-        {env}. {application.readsUsers && !isNew && olderSecret(username.value)}
+        {env}. {application.readsUsers && !isNew && olderSecret(applicationUser.value)}
         {!application.readsUsers && picture.value?.users === true && ownUser}
       </p>
       <Snippet label={env} text={application.env} />

@@ -6,6 +6,7 @@ import { isGitOps, tool, usesManifests } from "../state/tool.ts";
 import { ChartPackage } from "../steps/chart-package.tsx";
 import { ApplyCommand, CliCommand } from "../steps/cli-command.tsx";
 import { downloadManifests, obstacle, stateOf } from "../steps/downloads.ts";
+import { generatedNames } from "../steps/generated-secrets.tsx";
 import { type Guide, ValuesButton, ValuesStep } from "../steps/prerequisites.tsx";
 import { SecretsWarning } from "../steps/secrets-warning.tsx";
 import { FileButton, Step } from "../steps/step.tsx";
@@ -41,7 +42,7 @@ function FilesStep() {
 const ApplyStep = ({ installation, commands }: Guide) => (
   <Step title={tool.value === "kubectl" ? TEXTS.apply : TEXTS.installRelease}>
     {tool.value === "kubectl" && <Snippet label={TEXTS.apply} text={installation.apply} />}
-    {tool.value === "rqchart" && <ApplyCommand command={commands.apply} />}
+    {tool.value === "rqchart" && <ApplyCommand command={commands.apply} generated={generatedNames(installation)} />}
     {tool.value === "helm" && <CliCommand label={TEXTS.installRelease} command={chain(textFor(commands, "helm") + installation.wait)} about={TEXTS.aboutHelm} />}
   </Step>
 );

@@ -1,4 +1,5 @@
 // The tab Install: a numbered checklist that installs a new cluster, or changes the one that runs.
+import type { ComponentChildren } from "preact";
 import { ClusterChange } from "../changes/change.tsx";
 import { showRunningCluster } from "../changes/open.ts";
 import { source } from "../state/data.ts";
@@ -8,6 +9,7 @@ import { verdict } from "../state/plan.ts";
 import { featureLines, isPaused, neededNodes, picture } from "../state/results.ts";
 import { isGitOps, tool } from "../state/tool.ts";
 import { CliCommand } from "../steps/cli-command.tsx";
+import { generatedNames } from "../steps/generated-secrets.tsx";
 import { type Guide, Prerequisites, useGuide } from "../steps/prerequisites.tsx";
 import { Step } from "../steps/step.tsx";
 import { ToolQuestion } from "../steps/tool-question.tsx";
@@ -21,18 +23,19 @@ import { loadCommand } from "./load-command.ts";
 import { OtherFiles, RenderCommands } from "./other-ways.tsx";
 import "../ui/views.css";
 
-export function Install() {
+/** `beforeApply` has the steps that come first if `rqchart apply` installs a new cluster. */
+export function Install({ beforeApply }: { beforeApply: ComponentChildren }) {
   const { guide, failure, isOutdated } = useGuide();
   const pause = featureLines.value.find(({ feature }) => feature === "pause");
-  const Checklist = verdict.value === null ? NewChecklist : ChangeChecklist;
+  const checklist = verdict.value === null ? <NewChecklist guide={guide} beforeApply={beforeApply} /> : <ChangeChecklist guide={guide} />;
   return (
     <div class="install" aria-busy={isOutdated}>
       {isOutdated && guide !== undefined && <p class="updating">{TEXT.updating}</p>}
       {failure !== null && <p class="empty">{failure}</p>}
       {pause !== undefined && <p class="banner warning">{pause.text}</p>}
       {neededNodes.value > 0 && <p class="about">{TEXT.install.nodes(neededNodes.value)}</p>}
-      {isUndecided.value ? <p class="banner warning">{TEXT.importQuestion.first}</p> : <Checklist guide={guide} />}
-      <OtherFiles />
+      {isUndecided.value ? <p class="banner warning">{TEXT.importQuestion.first}</p> : checklist}
+      <OtherFiles generated={generatedNames(guide?.installation)} />
       <Links />
     </div>
   );
@@ -50,13 +53,14 @@ function NewClusterNote() {
   );
 }
 
-const NewChecklist = ({ guide }: { guide: Guide | undefined }) => (
+const NewChecklist = ({ guide, beforeApply }: { guide: Guide | undefined; beforeApply: ComponentChildren }) => (
   <>
     <NewClusterNote />
     <ToolQuestion />
     <Hooks hooks={guide?.installation.hooks ?? []} />
     <ol class="checklist">
-      <Prerequisites installation={guide?.installation} />
+      {guide !== undefined && tool.value === "rqchart" && beforeApply}
+      <Prerequisites installation={guide?.installation} generatesLater={tool.value === "rqchart"} />
       <DeploySteps guide={guide} />
       <LaterSteps guide={guide} isNew />
     </ol>

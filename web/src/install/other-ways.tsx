@@ -22,7 +22,8 @@ export const RenderCommands = ({ commands }: { commands: readonly Command[] }) =
   </details>
 );
 
-export const OtherFiles = () => (
+/** `generated` has the names of the Secrets that no file contains. */
+export const OtherFiles = ({ generated }: { generated: readonly string[] }) => (
   <details class="more">
     <summary>
       <h2>{TEXT.install.otherFiles}</h2>
@@ -36,7 +37,7 @@ export const OtherFiles = () => (
       ))}
     </p>
     <p class="about">
-      {obstacle.value} <Prose text={TEXT.install.package} />
+      {obstacle.value} <Prose text={TEXT.install.package} /> {generated.length > 0 && <Prose text={TEXT.install.generated.notInFiles(generated)} />}
     </p>
   </details>
 );

@@ -14,6 +14,7 @@ import { acceptConversion, offerConversion } from "../share/conversion.ts";
 import { Dialogs } from "../share/dialogs.tsx";
 import { linkError } from "../share/link.ts";
 import { Simulate } from "../simulate/simulate.tsx";
+import { PasswordStep } from "../start/password-step.tsx";
 import { Start } from "../start/start.tsx";
 import { about, hasAboutFailed } from "../state/about.ts";
 import { chart } from "../state/chart.ts";
@@ -141,7 +142,7 @@ function Result() {
       <div class={isDraft ? "panel unfinished" : "panel"} role="tabpanel" id="result-panel" aria-labelledby={`result-tab-${RESULT_TABS.indexOf(tab)}`} tabIndex={0}>
         {hasResult.value ? RENDERED[tab]?.() : tab in RENDERED && <p class="empty">{TEXT.noResult}</p>}
         {tab === "changes" && <Changes />}
-        {tab === "install" && <Install />}
+        {tab === "install" && <Install beforeApply={<PasswordStep />} />}
       </div>
     </section>
   );

@@ -3,14 +3,16 @@
 // An answer is given only if all that its text says is true. The engine says which settings turn a feature on.
 import type { Json, ReleaseTarget } from "../engine/types.ts";
 import { isForLaptop } from "../state/access.ts";
+import { isNewCluster } from "../state/data.ts";
 import { has, isFilled, signsOf } from "../state/features.ts";
 import { parentOf, valueAt } from "../state/json.ts";
 import { databaseEntrances } from "../state/lint.ts";
 import { SAMPLE_ACCOUNT, SAMPLE_ADDRESSES, SAMPLE_BUCKET, SAMPLE_HOST, SAMPLE_SERVER } from "../state/samples.ts";
+import { hasOpenEntrance } from "../state/unfinished.ts";
 import { TEXT } from "../text.ts";
 import { type Change, provide, remove } from "./changes.ts";
 import { mayExist, NAMED } from "./names.ts";
-import { ENCRYPTION } from "./switches.ts";
+import { ENCRYPTION, NODE_TLS, protectExporter } from "./switches.ts";
 import type { Answer, Question } from "./types.ts";
 
 const { purpose, size: sizeText, users, backup, clients } = TEXT.start;
@@ -87,7 +89,11 @@ const withoutHost = (values: Json): Change[] => (has(values, "ingress") ? remove
 /** An answer that exposes nothing. */
 const unexposed = (text: { title: string; about: string }, isLaptop: boolean): Answer => ({
   ...text,
-  aboutFor: () => (databaseEntrances.value.length > 0 ? TEXT.start.exposed.database(databaseEntrances.value) : undefined),
+  aboutFor: () => {
+    if (databaseEntrances.value.length > 0) return TEXT.start.exposed.database(databaseEntrances.value);
+    // The engine lists no entrances for a release with errors.
+    return hasOpenEntrance.value ? TEXT.start.exposed.withoutPassword : undefined;
+  },
   isGiven: (values) => !has(values, "ingress", "gateway", "external-service") && isForLaptop.value === isLaptop,
   changes: (values, release) => [...withoutHost(values), ...remove(values, "/gateway"), ...withoutExternalServices(values, release)],
   onGiven: () => {
@@ -97,15 +103,50 @@ const unexposed = (text: { title: string; about: string }, isLaptop: boolean): A
 
 const THREE_PODS = size(DEFAULT_REPLICAS, sizeText.three);
 
-const PASSWORD: Answer = {
+export const OPEN_TO = "/auth/openTo";
+const isOpenToAll = (values: Json): boolean => valueAt(values, OPEN_TO) === "all";
+const isForNamespace = (values: Json): boolean =>
+  !isOpenToAll(values) && !isFilled(values, "/networkPolicy/clients") && valueAt(values, "/networkPolicy/enabled") !== false;
+
+const NO_PASSWORD: Answer = {
+  ...users.none,
+  aboutFor: (values) => (isForNamespace(values) ? undefined : users.beyondNamespace),
+  isGiven: (values) => !has(values, "users"),
+  isImplied: (values) => !isFilled(values, OPEN_TO),
+  changes: (values) => [{ path: "/auth", value: { openTo: valueAt(values, OPEN_TO) ?? "namespace" } }],
+};
+
+function provideUsers(values: Json, { name }: ReleaseTarget): Change[] {
+  if (isFilled(values, "/auth/generate")) return remove(values, NAMED.users.path);
+  return isFilled(values, "/auth/users") ? [] : provide(values, NAMED.users.path, NAMED.users.nameFor(name));
+}
+
+export const PASSWORD: Answer = {
   ...users.password,
   features: ["users"],
   isGiven: (values) => has(values, "users") && !isFilled(values, "/auth/anonymous"),
-  changes: (values, { name }) => [
-    ...remove(values, "/auth/anonymous"),
-    ...(isFilled(values, "/auth/users") ? [] : provide(values, NAMED.users.path, NAMED.users.nameFor(name))),
+  changes: (values, release) => [
+    ...provideUsers(values, release),
+    ...remove(values, "/auth/anonymous", OPEN_TO),
+    // In a cluster that exists, a guess could lock its Prometheus out.
+    ...(isNewCluster.peek() && has(values, "monitoring") ? protectExporter(values) : []),
   ],
 };
+
+export const USERS: Question = {
+  title: users.title,
+  titleBesideChart: users.titleBesideChart,
+  paths: ["/auth"],
+  writtenPaths: () => ["/auth"],
+  answers: [NO_PASSWORD, PASSWORD],
+};
+
+/** Returns the password for an answer that exposes a new cluster. It would lock the clients of an existing one out, so there the user decides. */
+function passwordForEntrance(values: Json, release: ReleaseTarget): Change[] {
+  if (!isNewCluster.peek() || isOpenToAll(values)) return [];
+  // The limit to the namespace also holds with users, and would keep the new clients out.
+  return has(values, "users") ? remove(values, OPEN_TO) : PASSWORD.changes(values, release);
+}
 
 const BUCKET: Answer = {
   ...backup.bucket,
@@ -130,7 +171,7 @@ const BUCKET: Answer = {
 };
 
 /** The settings that "Production" proposes. The next questions can change them. */
-const PROPOSED = ["/replicas", "/auth", "/backup"];
+const PROPOSED = ["/replicas", "/auth", "/tls/node", "/backup"];
 
 /** Only a new cluster has this question: the volumes of a running one may bind two pods to one node. */
 export const PURPOSE: Question = {
@@ -146,6 +187,7 @@ export const PURPOSE: Question = {
         { path: SEPARATE_NODES, value: "hard" },
         ...(Number(valueAt(values, "/replicas")) < DEFAULT_REPLICAS ? THREE_PODS.changes(values, release) : []),
         ...(has(values, "users") ? [] : PASSWORD.changes(values, release)),
+        ...(has(values, "node-tls") ? [] : NODE_TLS.changes(values, release)),
         ...(has(values, ...BACKUPS) ? [] : BUCKET.changes(values, release)),
       ],
     },
@@ -161,16 +203,7 @@ export const QUESTIONS: readonly Question[] = [
     answers: [size(1, sizeText.one), THREE_PODS, size(5, sizeText.five)],
     settingsIfRunning: { "/image/tag": sizeText.version, "/paused": sizeText.paused },
   },
-  {
-    title: users.title,
-    titleBesideChart: users.titleBesideChart,
-    paths: ["/auth"],
-    writtenPaths: () => ["/auth"],
-    answers: [
-      { ...users.none, isGiven: (values) => !has(values, "users"), changes: (values) => remove(values, "/auth") },
-      PASSWORD,
-    ],
-  },
+  USERS,
   {
     title: backup.title,
     paths: ["/backup"],
@@ -225,6 +258,7 @@ export const QUESTIONS: readonly Question[] = [
           ...withoutExternalServices(values, release),
           ...provide(values, "/ingress/hosts", [{ host: SAMPLE_HOST }]),
           ...provide(values, "/ingress/tls", [{ secretName: NAMED.ingressCertificate.nameFor(release.name) }]),
+          ...passwordForEntrance(values, release),
         ],
         settings: {
           "/ingress/hosts/0/host": clients.hostName,
@@ -236,11 +270,12 @@ export const QUESTIONS: readonly Question[] = [
         ...clients.loadBalancer,
         features: ["external-service"],
         isGiven: (values) => isLoadBalancer(values) && has(values, "client-tls") && !has(values, "ingress"),
-        changes: (values, { name }) => [
+        changes: (values, release) => [
           ...withoutHost(values),
           { path: CLIENT_TYPE, value: "LoadBalancer" },
           ...provide(values, SOURCE_RANGES, [SAMPLE_ADDRESSES]),
-          ...(has(values, "client-tls") ? [] : [{ path: NAMED.certificate.path, value: NAMED.certificate.nameFor(name) }]),
+          ...(has(values, "client-tls") ? [] : [{ path: NAMED.certificate.path, value: NAMED.certificate.nameFor(release.name) }]),
+          ...passwordForEntrance(values, release),
         ],
         settings: { [SOURCE_RANGES]: clients.addresses },
       },

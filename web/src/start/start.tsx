@@ -23,7 +23,7 @@ import { SizeQuestion, SourceQuestion } from "./data.tsx";
 import { PURPOSE, QUESTIONS } from "./questions.ts";
 import { DISK_SIZE, followSetting } from "./sizes.ts";
 import { SWITCHES } from "./switches.ts";
-import type { Question, Switch } from "./types.ts";
+import type { Answer, Question, Switch } from "./types.ts";
 import "./start.css";
 
 const DISK = { [DISK_SIZE]: TEXT.start.data.disk };
@@ -104,10 +104,13 @@ function Answers({ question }: { question: Question }) {
     return answer?.aboutFor?.(allValues.value) ?? answer?.about;
   }).value;
   const name = `question${question.paths[0]}`;
+  const confirm = (answer: Answer): void => {
+    if (isNewCluster.peek() && answer.isImplied?.(allValues.peek()) === true) give(question, answer);
+  };
   return (
     <div class="answers" id={name}>
       {offeredAnswers(question).map((answer) => (
-        <Card key={answer.title} name={name} text={answer} isChosen={answer === given} choose={() => give(question, answer)} />
+        <Card key={answer.title} name={name} text={answer} isChosen={answer === given} choose={() => give(question, answer)} confirm={() => confirm(answer)} />
       ))}
       {about !== undefined && <p class="about">{about}</p>}
     </div>
@@ -140,12 +143,13 @@ function QuestionFields({ question }: { question: Question }) {
 }
 
 function SwitchFields({ toggle, hasFindings }: { toggle: Switch; hasFindings: boolean }) {
-  const { title, about, features, paths, settings, twins, examples, question } = toggle;
+  const { title, features, paths, settings, twins, examples, question } = toggle;
   const isChecked = useComputed(() => isOn(toggle)).value;
   // A field that the user has just emptied turns the switch off, but must stay.
   const isEdited = useComputed(() => [...focusedSettings.value].some(({ path }) => paths.some((top) => isWithin(path, top)))).value;
   const shown = isChecked || isEdited ? (settings?.(allValues.value) ?? {}) : {};
-  const needs = featureNamed(features[0])?.needs ?? "";
+  const about = useComputed(() => toggle.aboutFor?.(allValues.value) ?? toggle.about).value;
+  const needs = toggle.needsNothing === true ? "" : (featureNamed(features[0])?.needs ?? "");
   // The browser changes the element at once. After a refused edit it must be drawn again.
   void fieldResets.value;
   return (

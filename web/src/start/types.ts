@@ -9,6 +9,8 @@ export interface Answer {
   aboutFor?: (values: Json) => string | undefined;
   /** Whether the values give this answer. */
   isGiven: (values: Json) => boolean;
+  /** Whether the values give it only by default. Choosing it then still writes its changes. */
+  isImplied?: (values: Json) => boolean;
   /** Returns the changes that give this answer. */
   changes: (values: Json, release: ReleaseTarget) => Change[];
   /** Stores the part of the answer that is no setting. */
@@ -38,6 +40,10 @@ export interface Question {
 export interface Switch {
   title: string;
   about: string;
+  /** Returns a text that replaces `about` for some values. */
+  aboutFor?: (values: Json) => string | undefined;
+  /** Whether it works without the things that its feature usually needs. */
+  needsNothing?: boolean;
   /** It is on if the values have one of these features. */
   features: readonly [string, ...string[]];
   /** The settings that it writes, and removes again. */

@@ -105,6 +105,9 @@ const EFFECTS: Readonly<Record<ConsequenceKind, string>> = {
   "resource-pruned": "removes an object that may have data",
   "generated-secret": "replaces a generated secret",
   "secret-looks-generated": "replaces a secret that looks generated",
+  "locked-out": "locks some clients out",
+  "mutual-node-tls": "makes TLS between pods mutual",
+  "secrets-needed": "needs new Secrets",
 };
 
 const MAX_EFFECTS = 2;

@@ -8,6 +8,7 @@ import type { Draft } from "./draft.ts";
 import { effectsOf } from "./effects.ts";
 import { isRunning, isUndecided } from "./existing.ts";
 import { lintState } from "./lint.ts";
+import { usesApply } from "./method.ts";
 import { afterPause } from "./pause.ts";
 import { baseline, type ChangeVerdict, planning, runningObjects, verdict } from "./plan.ts";
 import { checkedDraft, isOutdated } from "./results.ts";
@@ -47,7 +48,8 @@ interface Readiness {
 const { readiness: TEXTS } = TEXT;
 
 export const readiness = computed<Readiness>(() => {
-  const [change, needed] = [verdict.value, requirements.value];
+  const change = verdict.value;
+  const needed = requirements.value?.filter(({ isGenerated }) => !(isGenerated && usesApply.value)) ?? null;
   const isAlarming = change === "dangerous" || change === "needs-steps";
   const plan = isAlarming || change === "safe" ? planning.value.planned?.plan : undefined;
   const effects = plan === undefined ? "" : effectsOf(plan);

@@ -1,6 +1,6 @@
 // The answers that are missing or wrong. While there are any, the result is a draft.
 import { computed } from "@preact/signals";
-import type { Finding, Json } from "../engine/types.ts";
+import type { Finding } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
 import { chart } from "./chart.ts";
 import { THROWN } from "./chart-findings.ts";
@@ -8,8 +8,8 @@ import { imported } from "./comparison.ts";
 import { data, dataBytes, dataText, source } from "./data.ts";
 import { isPreparingEdits } from "./edits.ts";
 import { has, isFilled } from "./features.ts";
-import { dotted, valueAt } from "./json.ts";
-import { databaseEntrances, openDoubts } from "./lint.ts";
+import { dotted, isWithin, valueAt } from "./json.ts";
+import { openDoubts } from "./lint.ts";
 import { misplacedKeys, MOVE_BUTTON } from "./misplaced.ts";
 import { missingValues } from "./omitted.ts";
 import { namedChartState } from "./package.ts";
@@ -64,21 +64,19 @@ function dataTasks(): Task[] {
   ].filter((task) => task !== false);
 }
 
-/** With these permissions a client can neither read nor change the data. */
-const HARMLESS: readonly Json[] = ["ready", "status", "ui"];
+/** Whether an error is about a way from outside into a database without a password. The exporter and backups have the same code. */
+const isOpenEntrance = ({ code, path }: Finding): boolean => code === "open-access" && !["/metrics", "/backup"].some((top) => isWithin(path, top));
 
-function isPublishedWithoutPassword(values: Json): boolean {
-  const anonymous = [valueAt(values, "/auth/anonymous") ?? []].flat();
-  const isOpen = !has(values, "users") || anonymous.some((permission) => !HARMLESS.includes(permission));
-  return isOpen && (has(values, "ingress", "gateway", "external-service") || databaseEntrances.value.length > 0);
-}
+export const hasOpenEntrance = computed(() => errors.value.some(isOpenEntrance));
 
 const titleOf = (path: string): string => REQUIRED[path] ?? dotted(path);
 
 function taskFor(finding: Finding): Task {
   const { path, code, message, inChart, line } = finding;
   const object = /^[A-Z]\w+ [\w.-]+(?=: )/.exec(message)?.[0];
-  return { text: code === THROWN ? TEXTS.thrown(message) : TEXTS.wrong(titleOf(path) || (inChart ?? object ?? ""), line ?? null), path, finding };
+  const place = titleOf(path) || (inChart ?? object ?? "");
+  if (isOpenEntrance(finding)) return { text: TEXTS.password(place), input: INPUTS.password };
+  return { text: code === THROWN ? TEXTS.thrown(message) : TEXTS.wrong(place, line ?? null), path, finding };
 }
 
 /** The warnings about objects that Kubernetes would refuse, and about images that it can't parse. */
@@ -102,7 +100,6 @@ export const tasks = computed<readonly Task[]>(() => {
     ...dataTasks(),
     ...openSamples.value.map((path) => ({ text: TEXTS.sample(titleOf(path)), path })),
     ...openDoubts.value.map(({ id, question, path }) => ({ text: question, path, doubt: id })),
-    ...(isPublishedWithoutPassword(allValues.value) ? [{ text: TEXTS.password, input: INPUTS.password }] : []),
   ];
 });
 

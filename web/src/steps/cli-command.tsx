@@ -16,4 +16,7 @@ export const CliCommand = ({ label, command, about }: { label: string; command: 
   </div>
 );
 
-export const ApplyCommand = ({ command }: { command: string }) => <CliCommand label={TEXTS.apply} command={command} about={TEXTS.about} />;
+/** `generated` has the names of the Secrets that the command creates. */
+export const ApplyCommand = ({ command, generated = [] }: { command: string; generated?: readonly string[] }) => (
+  <CliCommand label={TEXTS.apply} command={command} about={generated.length === 0 ? TEXTS.about : `${TEXTS.about} ${TEXT.install.generated.byApply(generated)}`} />
+);

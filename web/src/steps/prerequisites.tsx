@@ -10,10 +10,11 @@ import { TEXT } from "../text.ts";
 import { useAnswer } from "../ui/use-answer.ts";
 import { ChartPackage } from "./chart-package.tsx";
 import { downloadAs, stateOf } from "./downloads.ts";
+import { generatedSecrets, GeneratedSecretsStep } from "./generated-secrets.tsx";
 import { MovedSecretsStep } from "./moved-secrets.tsx";
 import { RequirementsStep } from "./requirements.tsx";
 import { FileButton, Step } from "./step.tsx";
-import { hasUsers, username, UsersStep } from "./users.tsx";
+import { applicationUser, hasUsers, UsersStep } from "./users.tsx";
 
 /** The commands for a draft, and what to do before and after them. */
 export interface Guide {
@@ -24,27 +25,36 @@ export interface Guide {
 async function loadGuide(now: Draft): Promise<Guide> {
   const [{ stream }, commands] = await Promise.all([manifestsOf(now), commandsOf(now)]);
   const running = await runningObjects(now, stream);
-  return { installation: await ask("installation", { manifests: stream, file: `${now.release.name}.yaml`, running, user: username.peek() }), commands };
+  return { installation: await ask("installation", { manifests: stream, file: `${now.release.name}.yaml`, running, user: applicationUser.peek() }), commands };
 }
 
 /** Loads the guide. There is none while the values have errors. */
 export function useGuide(): { guide: Guide | undefined; failure: string | null; isOutdated: boolean } {
-  const { answer, ...rest } = useAnswer(loadGuide, [username.value, isRunning.value, baseline.value?.chart, baseline.value?.manifests ?? baseline.value?.values].join("\n"));
+  const { answer, ...rest } = useAnswer(loadGuide, [applicationUser.value, isRunning.value, baseline.value?.chart, baseline.value?.manifests ?? baseline.value?.values].join("\n"));
   return { guide: errors.value.length > 0 ? undefined : answer, ...rest };
 }
 
 const isMoved = ({ kind, name }: Requirement): boolean => kind === "Secret" && move.value?.secretNames.includes(name) === true;
 
-export function Prerequisites({ installation }: { installation: Installation | undefined }) {
-  const requirements = installation?.requirements ?? [];
+interface PrerequisitesProps {
+  installation: Installation | undefined;
+  /** Whether a later step creates the generated Secrets. `rqchart apply` does, and so do the steps of a plan. */
+  generatesLater: boolean;
+}
+
+export function Prerequisites({ installation, generatesLater }: PrerequisitesProps) {
+  const requirements = installation?.requirements.filter(({ isGenerated }) => !isGenerated) ?? [];
+  // The check would report those Secrets as missing.
+  const check = generatesLater && generatedSecrets(installation).length > 0 ? null : (installation?.check ?? null);
   const moved = requirements.filter(isMoved).map(({ name }) => name);
   const others = requirements.filter((one) => !isMoved(one));
   const users = others.find(hasUsers);
   return (
     <>
-      <RequirementsStep requirements={others.filter((one) => one !== users)} check={installation?.check ?? null} />
+      <RequirementsStep requirements={others.filter((one) => one !== users)} check={check} />
       {moved.length > 0 && <MovedSecretsStep names={moved} />}
       {users !== undefined && <UsersStep secret={users.name} address={installation?.application?.address ?? null} />}
+      {!generatesLater && <GeneratedSecretsStep installation={installation} />}
     </>
   );
 }

@@ -4,9 +4,10 @@ import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import type { Requirement, UsersRequest } from "../engine/types.ts";
 import { areTexts, release } from "../state/draft.ts";
+import { isFilled } from "../state/features.ts";
 import { notify } from "../state/notice.ts";
 import { podPasswords, randomPassword } from "../state/password.ts";
-import { files } from "../state/results.ts";
+import { allValues, files } from "../state/results.ts";
 import { load, NEW_TABS, save } from "../state/store.ts";
 import { TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
@@ -20,14 +21,17 @@ const { users: TEXTS } = TEXT.install;
 /** Whether it is a Secret with users. Its name must need no quotes in the commands below. */
 export const hasUsers = ({ kind, name, keys }: Requirement): boolean => kind === "Secret" && keys.includes("users.json") && /^[a-z\d][a-z\d.-]*$/.test(name);
 
-export const username = signal("app");
+const APP = "app";
+const username = signal(APP);
+/** The user that an application logs in as. A generated Secret has no other. */
+export const applicationUser = computed(() => (isFilled(allValues.value, "/auth/generate") ? APP : username.value));
 /** The user whose password a pod of the chart reads from the Secret. */
 const expectedUser = computed(() => {
   const texts = release.value.chart === undefined ? [] : files.value.map(({ text }) => text);
   return texts.flatMap((text) => /\bkey: "?user\.(?!admin\.)([\w-]+)\.password/.exec(text)?.[1] ?? [])[0];
 });
 effect(() => {
-  username.value = expectedUser.value ?? "app";
+  username.value = expectedUser.value ?? APP;
 });
 const password = signal(randomPassword());
 const ADMIN = "admin";

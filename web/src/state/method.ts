@@ -1,8 +1,8 @@
 // Decides how the user makes a change. Only a plan from the running objects is good enough for commands that change them unchecked.
 import { computed } from "@preact/signals";
-import { hasPastedManifests } from "../state/comparison.ts";
-import { planning, verdict } from "../state/plan.ts";
-import { isGitOps, tool } from "../state/tool.ts";
+import { hasPastedManifests } from "./comparison.ts";
+import { planning, verdict } from "./plan.ts";
+import { isGitOps, tool } from "./tool.ts";
 
 /**
  * - `apply`: run `rqchart apply`, which makes its own plan.
@@ -18,6 +18,9 @@ export const manager = computed(() => pastedPlan.value?.manager ?? null);
 /** Whether the user can choose a tool. Not if one manages the release, or if the rows move to another release. */
 export const hasChoice = computed(() => manager.value === null && pastedPlan.value?.canApply !== false);
 export const changingTool = computed(() => manager.value ?? (hasChoice.value ? tool.value : "kubectl"));
+
+/** Whether `rqchart apply` installs or changes the release. It creates the generated Secrets. */
+export const usesApply = computed(() => (verdict.value === null ? tool.value : changingTool.value) === "rqchart");
 
 /** Null if there is nothing to do, or no plan for the present values. */
 export const method = computed<Method | null>(() => {
