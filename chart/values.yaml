@@ -224,6 +224,10 @@ rqlite:
 
 # Authentication: the users of the HTTP API. Without users, everyone who can reach the API has full access.
 auth:
+  # Generates the Secret `<fullname>-users`, with random passwords for `app` (execute, query, status), `admin` (all) and
+  # the users of the pods. `rqchart apply` creates it once, and keeps it as long as the volumes. For other tools,
+  # `rqchart secrets` writes it.
+  generate: false
   # A Secret with all credentials, which `rqchart users` can make: `users.json` (rqlited's user file), `probe-password`
   # and `member-password` (without colons). The file needs the users `rqchart-probe` (permissions ready, status) and
   # `rqchart-member` (join, join-read-only, remove, cdc-hwm-update); with backup.scheduled also `rqchart-backup`
@@ -242,6 +246,10 @@ auth:
   backupPassword: null
   # What everyone may do without a password. It is only used with `users`.
   anonymous: []
+  # Says that the database may run without a password, and who gets in. networkPolicy.clients outranks it. With null,
+  # such a database admits only its namespace, and `rqchart apply` doesn't install it unasked.
+  # One of: namespace, all.
+  openTo: null
 
 # TLS for the traffic with clients and between nodes.
 tls:
@@ -292,8 +300,11 @@ metrics:
         # Local disk in bytes, for logs and temporary files such as uploads in /tmp. null sets none.
         ephemeral-storage: "64Mi"
     # Who can reach the exporter. Empty means everyone. It fetches any URL that it is asked for and, with `auth`, sends
-    # it the password of `rqchart-probe`. So allow only Prometheus.
+    # it the password of `rqchart-probe`. So with `auth`, this is required: allow only Prometheus.
     scrapers: []
+    # Accepts an exporter with a password and without `scrapers`. Whoever can reach it can get the password of
+    # `rqchart-probe`.
+    allowAnyScraper: false
     # Adds the annotations `prometheus.io/…` to the pods, which many Prometheus setups without the operator use. They
     # cover only the metrics of `/status`.
     scrapeAnnotations: false
@@ -756,8 +767,9 @@ gateway:
 networkPolicy:
   # Renders the NetworkPolicy. Without it, everyone who can reach a pod's Raft port can join the cluster.
   enabled: true
-  # Who can reach rqlite's HTTP API, besides the pods themselves. Empty means everyone. List your ingress controller
-  # too. Traffic through a node port often comes from the node's address.
+  # Who can reach rqlite's HTTP API, besides the pods themselves. Empty means everyone if the database has passwords,
+  # and otherwise those of auth.openTo. List your ingress controller too. Traffic through a node port often comes from
+  # the node's address.
   clients: []
   # Extra rules for incoming traffic, such as to the ports of extraContainers or of a service mesh.
   ingress: []

@@ -41,4 +41,6 @@ spec:
 apiVersion: rqchart.github.io/v1
 kind: RqliteCluster
 metadata: { name: rqdb, namespace: default }
-spec: { replicas: 3 }
+spec:
+  replicas: 3
+  auth: { openTo: namespace } # no password. For passwords, write { generate: true }

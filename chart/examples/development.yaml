@@ -3,6 +3,7 @@
 # Connect with `kubectl port-forward service/RELEASE-client 4001`. To try out failures, use three replicas; a single node
 # can run them too.
 replicas: 1
+auth: { openTo: namespace } # no password
 storage:
   size: 1Gi
   retention: { whenDeleted: Delete }

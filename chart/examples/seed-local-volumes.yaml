@@ -2,6 +2,7 @@
 # Only for test clusters: these folders belong to root, so rqlited runs as root.
 fullnameOverride: rqdb
 replicas: 3
+auth: { openTo: namespace } # no password
 membership:
   grace: 90s
 labels:

@@ -9,4 +9,5 @@ tls:
     mutual: true
   node:
     issuer: { name: internal, kind: ClusterIssuer }
-    mutual: true
+    # The issuer also signs the certificates of clients. Only one with this name opens the Raft port.
+    commonName: rqlite-node

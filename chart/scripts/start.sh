@@ -10,6 +10,7 @@ set -eu
 . "${0%/*}/restore.sh"
 . "${0%/*}/old-upload.sh"
 . "${0%/*}/owner.sh"
+. "${0%/*}/users.sh"
 # shellcheck source=init.sh
 [ ! -f "$scripts/init.sh" ] || . "$scripts/init.sh"
 
@@ -409,6 +410,11 @@ strip_line_breaks
 find_stores "$@"
 rm -rf "$draft" # it may have filled the volume
 wait_for_space
+for flag; do
+  shift
+  case $flag in -auth=*) flag=$(users_flag "$flag") ;; esac
+  set -- "$@" "$flag"
+done
 keep_database
 check_mark
 list_peers

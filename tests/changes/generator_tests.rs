@@ -37,7 +37,7 @@ fn no_value_names_a_host_to_contact() {
 #[test]
 fn manifests_that_reach_beyond_their_namespace_are_excluded() {
     let cases = [
-        (json!({ "services": { "client": { "type": "NodePort" } } }), "/spec/type"),
+        (json!({ "auth": { "generate": true }, "services": { "client": { "type": "NodePort" } } }), "/spec/type"),
         (json!({ "image": { "tag": "10.2.5" } }), "/image"),
         (json!({ "image": { "pullPolicy": "Always" } }), "/imagePullPolicy"),
         (json!({ "extraVolumes": [{ "name": "a", "hostPath": { "path": "/a" } }] }), "/hostPath"),

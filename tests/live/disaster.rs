@@ -51,12 +51,12 @@ fn back_up(release: &Release) -> Outcome<Release> {
     for kind in ["automatic", "scheduled"] {
         add_address(&mut values["backup"][kind]["s3"]);
     }
-    (values["backup"]["automatic"]["interval"], values["auth"]) =
-        (json!("2s"), json!({ "existingSecret": "rqlite-users" }));
+    values["backup"]["automatic"]["interval"] = json!("2s");
+    (values["auth"], values["tls"]) = (json!({ "generate": true }), json!({ "node": { "generate": true } }));
     fs::write(release.path("backups.yaml"), values.to_string())?;
     fs::write(release.path("restore.yaml"), restore.to_string())?;
     release.ok(&format!(
-        "{NO_LOGIN}; rqchart users admin=all --address http://rqdb-client.$NAMESPACE.svc:4001 -o - | kubectl create -f -
+        "{NO_LOGIN}
          kubectl create secret generic rqdb-s3 --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret
          rqchart apply rqdb -f values.yaml -f backups.yaml --yes; rqchart backup --job; rm values.yaml backups.yaml"
     ))?;
@@ -87,11 +87,11 @@ pub fn from_a_deleted_namespace(release: &Release) -> Outcome {
     expect_rows(release, "$NAMESPACE", 1001)?;
 
     release
-        .ok("kubectl get secret rqlite-users -o yaml | grep -vE '^  (namespace|uid|resourceVersion):' >address.yaml")?;
+        .ok("kubectl get secret rqdb-users -o yaml | grep -vE '^  (namespace|uid|resourceVersion):' >address.yaml")?;
     let clone = || {
         let output = follow(release, "## Clone a release")?;
         require(!output.contains("another release"), || output.clone())?;
-        // Without the recipe's correction, the clone's applications would reach the original.
+        // With a copy of the users' Secret, the clone's applications would reach the original.
         let status = format!("{NO_LOGIN}; rqchart status -n $NAMESPACE-staging");
         release.ok("kubectl replace -n $NAMESPACE-staging -f address.yaml")?;
         let dry_run = format!("{NO_LOGIN}; rqchart apply rqdb -n $NAMESPACE-staging --reuse-values --dry-run");

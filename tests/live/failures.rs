@@ -57,7 +57,8 @@ pub fn store(release: &Release, kind: &str, refusal: &str) -> Outcome {
     let s3 = json!({ "bucket": "copies", "folder": "new", "endpoint": "http://store:9000", "forcePathStyle": true, "credentialsSecret": { "name": "store" } });
     let options =
         if kind == "sftp" { json!({ "host": "store", "port": "9000" }) } else { json!({ "url": "http://store:9000" }) };
-    let remote = json!({ "type": kind, "path": "copies/new", "options": options, "secretName": "store" });
+    let remote =
+        json!({ "type": kind, "path": "copies/new", "options": options, "secretName": "store", "allowAnyHost": true });
     let (group, settings, login, keys, missing) = match kind {
         "s3" => {
             ("s3", s3, "--auth-key canaryuser,canarypass", ["access-key-id", "secret-access-key"], "s3.bucket=missing")

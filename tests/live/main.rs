@@ -2,6 +2,7 @@
 //!
 //! Most tests run with default values (`open`), and with users and mutual TLS (`secured`). See `../README.md`.
 
+mod access;
 mod after_failure;
 mod application;
 mod apply;
@@ -270,6 +271,15 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("manual-git", "{}", manual::recover_through_git)),
     ("open", ("manual-bucket", "{}", manual::start_from_a_bucket)),
     ("open", ("manual-disaster", "{}", disaster::from_a_deleted_namespace)),
+    ("open", ("production", "{replicas: 1}", access::life_of_production)),
+    ("open", ("secrets-lost", "{replicas: 1}", access::lost_secrets)),
+    ("open", ("secrets-kubectl", "{replicas: 1}", access::secrets_for_kubectl_and_their_renewal)),
+    ("open", ("no-password", "{replicas: 1}", access::first_install_asks)),
+    ("open", ("manual-add-passwords", "{}", access::add_passwords)),
+    ("open", ("policy-follows-users", "{}", access::policy_follows_users)),
+    ("open", ("incomplete-user", "{replicas: 1}", access::incomplete_user)),
+    ("open", ("mutual", "{}", access::mutual_tls_rolls)),
+    ("open", ("mutual-ephemeral", "{formation: parallel, storage: {ephemeral: true}}", access::mutual_tls_rolls)),
     ("open", ("manual-ca", "{}", manual::replace_a_ca)),
     ("secured", ("manual-passwords", manual::ALL_POD_USERS, manual::rotate_passwords)),
     (
@@ -317,6 +327,7 @@ fn main() -> ExitCode {
                 _ if name.starts_with("room-") => others::growing_class().err(),
                 "others-helm" | "init-helm" | "hooks-helm" => programs::find("HELM", "helm").err(),
                 _ if name.starts_with("like-helm-") => programs::find("HELM", "helm").err(),
+                "production" => access::three_nodes().err(),
                 "client-library" => habits::client().err(),
                 "operator" => operator::program().err(),
                 _ => None,

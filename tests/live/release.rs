@@ -37,6 +37,9 @@ impl Release {
                 (json!({ "existingSecret": AUTH_SECRET }), json!({ "client": side, "node": side }));
             namespace.send("create", &namespace.credentials.secrets(&[certificate("tls")])?)?;
         }
+        if values["auth"].is_null() {
+            values["auth"] = json!({ "openTo": "namespace" });
+        }
         namespace.write_values("values.yaml", values.clone())?;
         fs::write(namespace.path("kubeconfig"), namespace.kubectl(&["config", "view", "--raw", "--flatten"])?)?;
         let release = Self { namespace, values };

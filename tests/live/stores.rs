@@ -53,7 +53,8 @@ pub fn copies_in_a_store(release: &Release, kind: Kind, is_encrypted: bool) -> O
         Kind::WebDav => ("webdav", json!({ "url": format!("http://{host}:9000"), "user": "backups" })),
     };
     serve(&other, &format!("{name} --user backups --pass 'pa$s word'"))?;
-    let remote = json!({ "type": name, "path": "copies/new", "options": options, "secretName": "store" });
+    let remote =
+        json!({ "type": name, "path": "copies/new", "options": options, "secretName": "store", "allowAnyHost": true });
     let encryption = is_encrypted.then(|| json!({ "secretName": "backup-key" }));
     let values = json!({ "backup": { "scheduled": { "schedule": "0 0 29 2 *", "keep": 2, "remote": remote, "encryption": encryption } } });
     prepare(release, &values)?;

@@ -10,7 +10,7 @@ fn typed(input: &str, command: &str) -> String {
 }
 
 pub fn first_hour(release: &Release) -> Outcome {
-    release.expect("rqchart apply rqbd --dry-run", 0, &["rqbd is a new release", "has rqdb. Did you mean rqdb?"])?;
+    release.expect("rqchart apply rqbd --dry-run", 1, &["rqbd is a new release", "has rqdb. Did you mean rqdb?"])?;
     let apply = "rqchart apply rqdb -f values.yaml --set revision=a";
     release.expect(&typed(r"y\nno\n", apply), 2, &["whole word yes", "wasn't yes"])?;
     let output = release.expect(&typed(r"y\nyes\n", apply), 0, &["Done"])?;

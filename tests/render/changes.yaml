@@ -9,7 +9,7 @@ values:
   - &clients {networkPolicy: {clients: [*shop]}}
   - &balancer {auth: {existingSecret: users}, services: {client: {type: LoadBalancer}}}
   - &local {storage: {storageClassName: local, localVolumes: {pathPrefix: /mnt/a-}}}
-  - &exporter {metrics: {exporter: {enabled: true}}}
+  - &exporter {metrics: {exporter: {enabled: true, allowAnyScraper: true}}}
   - &ca {apiVersion: v1, kind: ConfigMap, metadata: {name: ca}, data: {a: "1"}}
 changes:
   # Labels and annotations

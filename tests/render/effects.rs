@@ -36,6 +36,9 @@ pub(crate) fn settings() -> Vec<Setting> {
         for (name, field) in schema["properties"].as_object().into_iter().flatten() {
             let target = resolve(field, root);
             let pointer = format!("{at}/{name}");
+            if name == "allowAnyScraper" {
+                continue; // it only accepts a risk, and changes no manifest
+            }
             if target["properties"].is_object() {
                 walk(target, root, of.child(name).unwrap(), &pointer, found);
             } else if let Some(effect) = field["x-rqchart"]["effect"].as_str() {
@@ -67,7 +70,12 @@ pub(crate) fn base(pointer: &str) -> Value {
     if let Some((side, _)) = pointer.strip_prefix("/tls/").and_then(|rest| rest.split_once("/issuer/")) {
         return json!({ "tls": { side: { "issuer": { "name": "my-name" } } } });
     }
-    if pointer.starts_with("/readers/") { json!({ "readers": { "replicas": 1 } }) } else { json!({}) }
+    // Without a password, a way in from outside needs this.
+    let mut values = if pointer == "/auth/openTo" { json!({}) } else { json!({ "auth": { "openTo": "all" } }) };
+    if pointer.starts_with("/readers/") {
+        values["readers"] = json!({ "replicas": 1 });
+    }
+    values
 }
 
 impl Setting {
@@ -166,6 +174,7 @@ fn with_others() -> Vec<(&'static str, Value, Value)> {
         json!([{ "name": "more", "spec": { "accessModes": ["ReadWriteOnce"], "resources": resources } }])
     };
     let route = json!({
+        "auth": { "openTo": "all" },
         "gateway": { "tlsRoute": { "hostnames": ["a.example"], "parentRefs": [{ "name": "g" }] } },
         "tls": { "client": { "secretName": "client" } },
     });
@@ -184,8 +193,8 @@ fn with_others() -> Vec<(&'static str, Value, Value)> {
         "metrics": { "exporter": { "enabled": true }, "alerts": { "enabled": true } },
         "backup": { "automatic": { "s3": { "bucket": "b", "path": "p" } } },
     });
-    let per_pod = json!({ "services": { "perPod": { "enabled": true } } });
-    let remote = json!({ "type": "sftp", "path": "copies", "options": { "host": "a.example" }, "secretName": "store" });
+    let per_pod = json!({ "auth": { "openTo": "all" }, "services": { "perPod": { "enabled": true } } });
+    let remote = json!({ "type": "sftp", "path": "copies", "options": { "host": "a.example", "host_keys": "a" }, "secretName": "store" });
     let remote = json!({ "backup": { "scheduled": { "schedule": "@daily", "remote": remote } } });
     vec![
         ("/backup/scheduled/remote/image/digest", remote.clone(), json!(format!("sha256:{}", "a".repeat(64)))),
@@ -196,6 +205,7 @@ fn with_others() -> Vec<(&'static str, Value, Value)> {
         ("/backup/suspendAutomatic", alerts.clone(), json!(true)),
         ("/initSql/key", json!({ "initSql": { "secretName": "schema" } }), json!("schema.sql")),
         ("/paused", json!({ "storage": { "ephemeral": true } }), json!(true)),
+        ("/tls/node/mutual", issued.clone(), json!(false)),
         ("/clusterDomain", issued.clone(), json!("other.local")),
         ("/metrics/alerts/thresholds/backupAge", alerts.clone(), json!("48h")),
         ("/metrics/alerts/thresholds/restarts", alerts, json!(5)),

@@ -143,7 +143,7 @@ fn no_password_is_outside_of_secrets() {
 fn a_changed_configuration_of_the_exporter_restarts_pods() {
     let checksum = |more: Value| {
         let mut values = more;
-        values["metrics"] = json!({ "exporter": { "enabled": true } });
+        values["metrics"] = json!({ "exporter": { "enabled": true, "allowAnyScraper": true } });
         let documents = render(&values, &release("rqdb", "default")).documents;
         let text = documents.into_iter().find(|document| document.text.contains("kind: StatefulSet")).unwrap().text;
         text.lines().find(|line| line.contains("rqchart/metrics-checksum")).unwrap().to_owned()

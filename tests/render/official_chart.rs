@@ -14,7 +14,9 @@ use crate::{release, render};
 
 /// Returns the objects of a release `shop`, whose name differs from the chart's.
 fn objects(values: &Value) -> Vec<Manifest> {
-    let rendering = render(values, &release("shop", "databases"));
+    let mut values = values.clone();
+    values["auth"]["openTo"] = "all".into();
+    let rendering = render(&values, &release("shop", "databases"));
     let errors: Vec<_> = rendering.findings.iter().filter(|finding| finding.is_error()).collect();
     assert!(errors.is_empty(), "{values}: {errors:?}");
     objects::parse(&rendering.documents).unwrap()

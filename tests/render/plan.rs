@@ -238,7 +238,20 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
         "replicas: 1\ntls: {node: {issuer: {name: b}}}",
         "needs steps: unknown-effect",
     ),
-    ("{}", "auth: {existingSecret: a}", "needs steps: auth-change rolling-restart"),
+    ("{}", "auth: {existingSecret: a}", "needs steps: exposed auth-change rolling-restart"),
+    ("auth: {openTo: all}", "auth: {generate: true}", "needs steps: auth-change secrets-needed rolling-restart"),
+    ("auth: {existingSecret: shop-users}", "auth: {generate: true}", "safe: "),
+    ("auth: {openTo: all}", "{}", "needs steps: locked-out"),
+    (
+        "tls: {node: {secretName: a, mutual: false}}",
+        "tls: {node: {secretName: a}}",
+        "needs steps: mutual-node-tls rolling-restart",
+    ),
+    (
+        "tls: {node: {secretName: a}}",
+        "tls: {node: {secretName: a, mutual: false}}",
+        "needs steps: protection-removed rolling-restart",
+    ),
     ("{}", "services: {client: {clusterIP: 10.0.0.9}}", "needs steps: object-replaced"),
     ("{}", "services: {client: {name: other}}", "needs steps: service-gone objects-removed"),
     ("{}", "networkPolicy: {enabled: false}", "needs steps: protection-removed objects-removed"),
@@ -278,9 +291,9 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
     (
         "auth: {existingSecret: a}",
         "replicas: 5",
-        "needs steps: protection-removed join-with-change auth-change scale-out rolling-restart",
+        "needs steps: protection-removed join-with-change auth-change locked-out scale-out rolling-restart",
     ),
-    ("{}", "replicas: 5\nauth: {existingSecret: a}", "needs steps: auth-change scale-out rolling-restart"),
+    ("{}", "replicas: 5\nauth: {existingSecret: a}", "needs steps: exposed auth-change scale-out rolling-restart"),
     (
         "storage: {ephemeral: true}\nimage: {tag: 9.4.5}",
         "storage: {ephemeral: true}",

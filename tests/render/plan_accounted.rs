@@ -112,11 +112,14 @@ fn the_effect_of_each_answer_of_the_quick_start_is_known() {
         )
     };
     let volume = |more: &str| format!("{{backup: {{scheduled: {{schedule: 0 2 * * *{more}}}}}}}");
-    let host =
-        |name: &str| format!("{{ingress: {{hosts: [{{host: {name}.example}}], tls: [{{secretName: {name}}}]}}}}");
+    let host = |name: &str| {
+        format!(
+            "{{auth: {{openTo: all}}, ingress: {{hosts: [{{host: {name}.example}}], tls: [{{secretName: {name}}}]}}}}"
+        )
+    };
     let balancer = |ranges: &str, secret: &str| {
         format!(
-            "{{services: {{client: {{type: LoadBalancer, loadBalancerSourceRanges: [{ranges}]}}}}, tls: {{client: {{secretName: {secret}}}}}}}"
+            "{{auth: {{openTo: all}}, services: {{client: {{type: LoadBalancer, loadBalancerSourceRanges: [{ranges}]}}}}, tls: {{client: {{secretName: {secret}}}}}}}"
         )
     };
     let limited = host("a")

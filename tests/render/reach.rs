@@ -141,7 +141,7 @@ fn the_policy_selects_all_pods_by_one_label() {
 #[test]
 fn raft_is_never_open_and_http_only_without_listed_clients() {
     let network = |policy: serde_json::Value| {
-        let values = json!({ "networkPolicy": policy });
+        let values = json!({ "auth": { "generate": true }, "networkPolicy": policy });
         Network::read(&render(&values, &release("rqdb", "default")).documents)
     };
     let open = |policy| network(policy).map(|network| [4001, 4002].map(|port| network.is_open_to_all(port)));

@@ -63,7 +63,7 @@ fn close(server: &Server, reason: &str) {
     );
 }
 
-fn stop(server: &Server, pod: &str) {
+pub fn stop(server: &Server, pod: &str) {
     server.pods.lock().unwrap().stop(pod);
     let containers = json!([{ "name": "rqlite", "state": { "waiting": { "reason": "CrashLoopBackOff" } } }]);
     let status = json!({ "conditions": [{ "type": "Ready", "status": "False" }], "containerStatuses": containers });

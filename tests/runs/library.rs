@@ -22,7 +22,7 @@ fn a_chart_from_a_folder_is_stored_with_the_given_values() {
     let desired = Desired::render(&renderer, &Target::new("rqdb", "default"), &[Layer::Set("revision=a")]).unwrap();
 
     in_namespace(async |server, person| {
-        let revision = Box::pin(person.cluster.deploy(&desired, &person.options(""))).await.unwrap();
+        let revision = Box::pin(person.cluster.deploy(&desired, &person.options("--allow no-password"))).await.unwrap();
         assert_eq!(revision.given_values(), json!({ "revision": "a" }));
         assert_eq!(server.get("configmaps", "page").unwrap()["data"]["text"], "Welcome");
         let current = Box::pin(person.cluster.current_values("rqdb")).await.unwrap();

@@ -2,6 +2,7 @@
 //!
 //! The API server is in memory, the pods are mocks, and the clock jumps over each wait.
 
+mod access;
 mod after_failure;
 mod application;
 mod decisions;

@@ -127,7 +127,7 @@ fn in_cluster(names: &Names) -> Vec<String> {
     let mut lines = Vec::new();
     in_namespace(async |server, person| {
         let first = names.render(values, "1", "replicas=3");
-        Box::pin(person.cluster.deploy(&first, &person.options(""))).await.unwrap();
+        Box::pin(person.cluster.deploy(&first, &person.options("--allow no-password"))).await.unwrap();
         let decide = async |desired: &Desired| {
             let change = Box::pin(person.cluster.prepare_apply(desired, &person.options("--atomic"))).await.unwrap();
             [

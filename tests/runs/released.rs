@@ -10,10 +10,14 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow::Break;
 use std::sync::{Arc, LazyLock, Mutex};
 
+use rqchart::values::Layer;
+use rqchart::{Renderer, Target};
 use rqchart_live::RevisionStatus::{self, Reverted, Succeeded, Unfinished};
 use rqchart_live::internal::ClusterExt as _;
+use rqchart_live::{Desired, ProblemKind};
 use rqchart_tests::sample::{is_quick, sample};
 
+use crate::decisions::stop;
 use crate::person::{Person, block_on, chart, desired, folder, namespace};
 use crate::recording::{self, Recording, States};
 use crate::server::Server;
@@ -116,7 +120,9 @@ fn the_same_command_finishes_a_released_run() {
                     assert_eq!(current.chart().unwrap(), Some(chart()));
                 }
                 unfinished += usize::from(last_status(&person).await == Some(Unfinished));
-                let error = Box::pin(person.run(case.command)).await.err().map(|failure| failure.0);
+                // All recorded releases admit everybody.
+                let command = format!("{} --set auth.openTo=all", case.command);
+                let error = Box::pin(person.run(&command)).await.err().map(|failure| failure.0);
                 let context = format!("{commit}, state {index} ({name}): {error:?}");
                 assert_eq!(error.is_some(), case.end == Some(Reverted), "{context}");
                 // Today's chart has other scripts. So the command ends a revert that has begun, and then tries its own manifests.
@@ -175,6 +181,62 @@ fn reading_a_released_state_writes_nothing() {
             });
             assert_eq!(server.versions(), before, "{commit}: {name}");
         }
+    }
+}
+
+/// Returns a release that a released commit has installed.
+fn installed(recording: &Recording) -> Arc<Server> {
+    recording.state(recording.names().position(|name| name == "no change").unwrap())
+}
+
+/// Does the same as `apply --reuse-values --set FLAG`.
+async fn reuse_values(person: &Person, flag: &str) {
+    let values = Box::pin(person.cluster.current_values("rqdb")).await.unwrap().values.to_string();
+    let layers = [Layer::SetJson(&values), Layer::Set(flag)];
+    let desired = Desired::render(&Renderer::built_in(), &Target::new("rqdb", "default"), &layers).unwrap();
+    Box::pin(person.cluster.deploy(&desired, &person.options("")))
+        .await
+        .unwrap_or_else(|error| panic!("{flag}: {error}"));
+}
+
+#[test]
+fn a_released_revision_keeps_its_clients_until_somebody_agrees() {
+    let folder = folder(&[]);
+    for (commit, recording) in sample(&*RECORDED) {
+        let server = installed(recording);
+        let is_open = || server.get("networkpolicies", "rqdb").unwrap()["spec"]["ingress"][0]["from"].is_null();
+        block_on(async {
+            let person = Person::new(&server, &folder, |_| {});
+            let is_warned = async || person.problems().await.iter().any(|it| it.id == ProblemKind::UnsafeSetting);
+            assert!(is_warned().await, "{commit}");
+            person.fails("apply --app 1 --set auth.openTo=null", "auth: { openTo: all }").await;
+            Box::pin(reuse_values(&person, "revision=a")).await;
+            assert!(is_open() && is_warned().await, "{commit}");
+            person.ok("apply --app 1 --set auth.openTo=null --allow locked-out").await;
+            assert!(!is_open() && !is_warned().await, "{commit}");
+            person.ok("rollback 1").await;
+            assert!(is_open() && is_warned().await, "{commit}");
+        });
+    }
+}
+
+/// A new default or script must not turn a repair into a change that needs a healthy cluster.
+#[test]
+fn a_released_release_is_repaired_during_an_outage() {
+    let (folder, (_, recording)) = (folder(&[]), RECORDED.last().unwrap());
+    for (deleted, flag) in [
+        ("", "storage.size=20Gi"),
+        ("services/rqdb-headless", "paused=false"),
+        ("configmaps/rqdb-scripts", "paused=false"),
+    ] {
+        let server = installed(recording);
+        let policy = server.get("networkpolicies", "rqdb").unwrap()["spec"].clone();
+        ["rqdb-1", "rqdb-2"].into_iter().for_each(|pod| stop(&server, pod));
+        if !deleted.is_empty() {
+            server.delete(deleted);
+        }
+        block_on(async { Box::pin(reuse_values(&Person::new(&server, &folder, |_| {}), flag)).await });
+        assert_eq!(server.get("networkpolicies", "rqdb").unwrap()["spec"], policy);
     }
 }
 

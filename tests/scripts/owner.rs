@@ -67,11 +67,11 @@ fn a_foreign_disk_waits_without_raft() {
     {
         for mark in ["", "rqdb.rqdb-headless.production\n"] {
             let pod = Pod::new("rqdb-1").with_unmarked_data(&members).with_text(MARK, mark).rounds(2);
-            let run = pod.run("start.sh", &["-auth=a", "-auto-backup=b", "-cdc-config=c"]);
+            let run = pod.run("start.sh", &["-http-cert=a", "-auto-backup=b", "-cdc-config=c"]);
             assert!(pod.started("rqlited").is_none() && run.out[0].contains("Raft stays off"), "{run:?}");
             let isolated = pod.started("isolated").unwrap();
             let flags = isolated.arguments.join(" ");
-            assert!(flags.starts_with("-auth=a -node-id=rqdb-1-isolated "), "{flags}");
+            assert!(flags.starts_with("-http-cert=a -node-id=rqdb-1-isolated "), "{flags}");
             assert!(
                 flags.contains(" -raft-addr=127.0.0.1:4002 ") && flags.contains(" -join=127.0.0.1:4002 "),
                 "{flags}"

@@ -44,9 +44,9 @@ const STUBS: [(&str, &str); 7] = [
 ];
 
 /// The other programs that the scripts may use, besides the shell's built-in commands.
-const APPLETS: [&str; 19] = [
-    "awk", "busybox", "cat", "date", "du", "find", "grep", "ln", "mkdir", "mkfifo", "mv", "rm", "sed", "sh", "sort",
-    "sync", "tail", "tr", "wc",
+const APPLETS: [&str; 21] = [
+    "awk", "base64", "head", "busybox", "cat", "date", "du", "find", "grep", "ln", "mkdir", "mkfifo", "mv", "rm",
+    "sed", "sh", "sort", "sync", "tail", "tr", "wc",
 ];
 
 /// The limit for a script. A run takes much less, even on a busy machine.

@@ -1,8 +1,11 @@
 //! Tests the scripts' requests with users and certificates.
 
+use std::os::unix::fs::MetadataExt as _;
+
 use crate::pod::{CONFIGURATION, LEADER, Pod, fqdn};
 use crate::start::{Way, expected, start};
 use crate::{Test, tests};
+use serde_json::{Value, json};
 
 const CONNECTED: &str = "Connected to https://rqdb:4001 running version v10.2.7\nbye~\n";
 
@@ -13,6 +16,7 @@ pub fn tests() -> Vec<Test> {
         with_certificates_it_uses_its_own_name,
         removals_have_another_user,
         the_placeholder_has_the_same_protection,
+        each_user_follows_one_without_anything,
         answers_may_be_long,
         passwords_are_not_logged,
         prune_sends_users_too,
@@ -65,8 +69,7 @@ fn removals_have_another_user() {
 }
 
 fn the_placeholder_has_the_same_protection() {
-    const PROTECTION: [&str; 6] = [
-        "-auth=/a/users.json",
+    const PROTECTION: [&str; 5] = [
         "-http-cert=/c",
         "-http-key=/k",
         "-http-ca-cert=/ca",
@@ -76,11 +79,29 @@ fn the_placeholder_has_the_same_protection() {
     const OTHERS: [&str; 5] =
         ["-join-as=x", "-node-cert=/n", "-http-allow-origin=a b", "-raft-snap=1", "-auto-backup=/b"];
     let pod = Pod::new("rqdb-1");
-    let flags: Vec<_> = OTHERS.iter().chain(&PROTECTION).copied().collect();
+    let flags: Vec<_> = OTHERS.iter().chain(&PROTECTION).chain(&["-auth=/dev/null"]).copied().collect();
     pod.run("start.sh", &flags);
     let arguments = pod.started("placeholder").unwrap().arguments;
     let kept = |flag: &&str| arguments.iter().any(|argument| argument == flag);
     assert_eq!(flags.iter().copied().filter(kept).collect::<Vec<_>>(), PROTECTION);
+    assert!(arguments.contains(&format!("-auth={}", pod.path("tmp/users.json").display())), "{arguments:?}");
+}
+
+fn each_user_follows_one_without_anything() {
+    let users = r#"[{"username": "a", "password": "{\"}\\", "perms": ["all"]},
+        {"username": "b%s", "note": {"c": "é{"}},{}]"#;
+    let pod = Pod::new("rqdb-1").with_data().with_users().with_text("etc/rqlite-auth/users.json", users);
+    let flag = format!("-auth={}", pod.path("etc/rqlite-auth/users.json").display());
+    let copies = [(); 2].map(|()| {
+        pod.run("start.sh", &[&flag]);
+        serde_json::from_str::<Vec<Value>>(&pod.read("tmp/users.json")).unwrap()
+    });
+    let original: Vec<Value> = serde_json::from_str(users).unwrap();
+    let password = &copies[0][0]["password"];
+    let nobody = json!({ "username": "", "password": password, "perms": [] });
+    assert_eq!(copies[0], original.into_iter().flat_map(|user| [nobody.clone(), user]).collect::<Vec<_>>());
+    assert!(password.as_str().unwrap().len() == 32 && *password != copies[1][0]["password"]);
+    assert_eq!(pod.path("tmp/users.json").metadata().unwrap().mode() & 0o777, 0o600);
 }
 
 fn answers_may_be_long() {
@@ -93,7 +114,7 @@ fn answers_may_be_long() {
 
 fn passwords_are_not_logged() {
     let pod = Pod::new("rqdb-1").with_users().with_certificates().members("rqdb-0", &["rqdb-0"]).rounds(2);
-    let run = pod.run("start.sh", &["-auth=/etc/rqlite-auth/users.json"]);
+    let run = pod.run("start.sh", &[&format!("-auth={}", pod.path("etc/rqlite-auth/users.json").display())]);
     let said = run.out.join("\n");
     assert!(!said.contains("p w") && !said.contains("$m"), "{said}");
     let environment = pod.started("placeholder").unwrap().environment.join("\n");

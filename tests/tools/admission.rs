@@ -11,7 +11,7 @@ use serde_json::json;
 
 use crate::apply::{expect, run};
 
-const APPLY: &str = "apply a -n admission --dry-run --allow no-node";
+const APPLY: &str = "apply a -n admission --dry-run --allow no-node,no-password";
 
 /// The server needs a moment until it enforces a new object.
 fn expect_soon(server: &ApiServer, flags: &str, code: i32, texts: &[&str]) {

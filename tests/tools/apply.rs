@@ -48,7 +48,7 @@ fn all_obstacles_are_reported_at_once_on_an_api_server() {
 #[test]
 fn a_failed_install_is_a_revision_and_can_be_deleted_on_an_api_server() {
     let Some(server) = or_skip(ApiServer::start()) else { return };
-    let flags = "-n failed --create-namespace --yes --timeout 1 --allow no-node --set storage.ephemeral=true,nodeSelector.pool=none";
+    let flags = "-n failed --create-namespace --yes --timeout 1 --allow no-node,no-password --set storage.ephemeral=true,nodeSelector.pool=none";
     expect(&server, &format!("apply a {flags}"), 2, &["Step 3", "it has no earlier state"]);
     expect(&server, "history -n failed -o json", 0, &[r#""status": "failed""#, r#""description": "install""#]);
     expect(&server, "get values -n failed", 0, &["pool: none", "hasn't succeeded"]);
@@ -88,7 +88,7 @@ fn releases_of_other_tools_get_the_steps_for_those_on_an_api_server() {
     assert_eq!(server.kubectl("get statefulsets -n owned -o jsonpath={..generation}", "").unwrap(), "1 1 1");
 
     // The takeover is done before the command waits for pods, which can't run.
-    let flags = "-n owned --allow no-node --set storage.ephemeral=true";
+    let flags = "-n owned --allow no-node,no-password --set storage.ephemeral=true";
     for name in ["helm", "argo", "flux"] {
         _ = run(&server, &format!("apply {name} {flags} --yes --timeout 1 --take-over"), 2, &[]);
         expect(&server, &format!("delete {name} -n owned --dry-run"), 0, &[]);
@@ -119,7 +119,7 @@ fn each_request_of_an_install_may_fail_once_on_an_api_server() {
         proxy.fail(fault);
         let values = r#"{"storage":{"ephemeral":true},"nodeSelector":{"pool":"none"}}"#;
         let flags = format!("--set-json {values} --kubeconfig {}", proxy.kubeconfig().display());
-        let apply = format!("apply a --create-namespace --yes --timeout 3 --allow no-node {flags}");
+        let apply = format!("apply a --create-namespace --yes --timeout 3 --allow no-node,no-password {flags}");
         let texts = ["step 3 failed", "it has no earlier state"];
         run(&server, &apply, 2, &texts).or_else(|_| run(&server, &apply, 2, &texts)).unwrap();
         assert!(proxy.rules().failures > 30, "{:?}", proxy.rules());

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::apply::{expect, run};
 
 /// No pod can run, so this also works on a real cluster.
-const NO_PODS: &str = "--allow no-node --set storage.ephemeral=true,nodeSelector.pool=none";
+const NO_PODS: &str = "--allow no-node,no-password --set storage.ephemeral=true,nodeSelector.pool=none";
 
 #[test]
 fn a_copied_revision_gives_no_right_to_the_original_on_an_api_server() {
@@ -64,7 +64,7 @@ fn local_volumes_are_not_shared_unnoticed_on_an_api_server() {
         let flags = format!(
             "replicas=1,storage.storageClassName=,storage.localVolumes.namePrefix={prefix},storage.localVolumes.pathPrefix=/tmp/own"
         );
-        format!("apply b -n own-volumes --dry-run --allow no-node --set {flags}")
+        format!("apply b -n own-volumes --dry-run --allow no-node,no-password --set {flags}")
     };
     let results = [
         run(
@@ -98,7 +98,7 @@ fn a_second_release_with_the_same_extra_object_can_still_change_on_an_api_server
     }
     let apply = |text| {
         format!(
-            "apply a -n own-shared --dry-run --allow no-node --set storage.ephemeral=true --set-json extraObjects={}",
+            "apply a -n own-shared --dry-run --allow no-node,no-password --set storage.ephemeral=true --set-json extraObjects={}",
             extra(text)
         )
     };

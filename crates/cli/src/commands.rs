@@ -31,6 +31,8 @@ pub(crate) mod review;
 #[cfg(feature = "live")]
 pub(crate) mod rollback;
 pub(crate) mod schema;
+#[cfg(feature = "live")]
+pub(crate) mod secrets;
 pub(crate) mod serve;
 #[cfg(feature = "live")]
 pub(crate) mod shell;

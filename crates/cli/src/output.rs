@@ -3,6 +3,7 @@
 mod changes;
 pub(crate) mod kustomization;
 pub(crate) mod release_folder;
+mod secrets;
 pub(crate) mod staging;
 
 use std::io::{self, Write as _};
@@ -11,6 +12,7 @@ use crate::failure::Failure;
 use crate::report::{self, Width};
 
 pub(crate) use changes::{Changes, change_files, write_files};
+pub(crate) use secrets::write_secrets;
 
 /// Writes text to standard output. A reader that stops early, such as `head`, is not an error.
 pub(crate) fn print(text: &str) -> Result<(), Failure> {

@@ -61,7 +61,7 @@ pub fn all() -> impl Iterator<Item = Id> {
 pub const fn is_obstacle(kind: ConsequenceKind) -> bool {
     kind.may_lose_data()
         || matches!(kind, ConsequenceKind::NoQuorum | ConsequenceKind::PodsNotReady | ConsequenceKind::NoBackup)
-        || matches!(kind, ConsequenceKind::GeneratedSecret)
+        || matches!(kind, ConsequenceKind::GeneratedSecret | ConsequenceKind::LockedOut)
 }
 
 impl Id {

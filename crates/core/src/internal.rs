@@ -7,6 +7,7 @@ pub use crate::capacity::volume::{
     parts as volume_parts, size_with as volume_size_with,
 };
 pub use crate::diagnostic::hide::hide_texts;
+pub use crate::entrance::is_entrance;
 pub use crate::html::escape_html;
 pub use crate::plan::model::field::{ChangedField, ClaimField, PodField};
 pub use crate::plan::model::identity::GroupKind;
@@ -21,6 +22,7 @@ pub use crate::schema::chart_key::{CHART_KEY, remove_chart_key, with_chart_key};
 pub use crate::schema::custom::{CUSTOM, CustomSchema};
 pub use crate::topology::access::{POD_USERS, helper_mount, is_harmful_without_password, password_key};
 pub use crate::topology::arguments::{flag_value, split_flag};
+pub use crate::topology::generated::{Generated, NODE_SERVER_NAME};
 pub use crate::topology::limits::{LARGE_STACKS, is_on_volume};
 pub use crate::topology::probes::MIN_SCRIPT_TIMEOUT;
 pub use crate::url::{UrlParts, after_schemes, passwords as url_passwords, split_scheme};
@@ -34,6 +36,6 @@ macro_rules! modules {
 }
 
 modules! {
-    features, ids, kinds, manual, metrics, quorum, rclone, rqlited, search, sql;
+    features, ids, kinds, manual, metrics, opt_outs, quorum, rclone, rqlited, search, sql;
     capacity, diagnostic, plan, rules, schema, simulate, topology
 }

@@ -28,6 +28,7 @@
 
 pub mod capacity;
 pub mod diagnostic;
+mod entrance;
 #[expect(missing_docs, reason = "it is internal")]
 mod features;
 mod html;
@@ -40,6 +41,7 @@ mod kinds;
 mod manual;
 #[expect(missing_docs, reason = "it is internal")]
 mod metrics;
+mod opt_outs;
 pub mod picture;
 pub mod plan;
 mod quorum;

@@ -2,6 +2,9 @@
 
 const TABLE: &str = include_str!("rclone.txt");
 
+/// The options with which rclone checks the key of an SFTP server.
+pub(crate) const HOST_KEY_OPTIONS: [&str; 3] = ["known_hosts_file", "host_keys", "ssh"];
+
 /// The folder in which the job's container has the keys of the store's Secret.
 pub const SECRET_FOLDER: &str = "/etc/rqlite-remote";
 

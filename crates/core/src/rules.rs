@@ -41,8 +41,8 @@ mod table;
 
 /// The items for rqchart's own crates.
 pub(crate) mod internal {
-    pub use super::access::{is_bcrypt_hash, open_entrance};
-    pub use super::exposure::{exposes_database, is_entrance};
+    pub use super::access::is_bcrypt_hash;
+    pub use super::exposure::{exposes_database, open_entrance};
     pub use super::remote::is_secret_option;
     pub use super::rqlited::{check_command_line, is_reserved_argument, is_tuning_argument};
     pub use super::table::{all, elsewhere};

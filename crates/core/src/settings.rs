@@ -60,7 +60,7 @@ mod units;
 use std::collections::BTreeMap;
 
 pub(crate) use access::TlsSide;
-pub use access::{Auth, ClientTls, Issuer, NodeTls, Permission, Tls, User};
+pub use access::{Auth, ClientTls, Issuer, NodeTls, OpenTo, Permission, Tls, User};
 pub use backup::{
     AutomaticBackup, Backup, BackupVolume, FileStore, Gcs, GcsCredentials, Restore, S3, S3Credentials, S3Folder,
     ScheduledBackup,

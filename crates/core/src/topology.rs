@@ -19,6 +19,7 @@ mod container;
 mod details;
 mod exporter;
 mod extensions;
+pub(crate) mod generated;
 mod hooks;
 mod init_sql;
 pub(crate) mod limits;
@@ -173,7 +174,7 @@ impl Topology {
             ingress: Ingress::resolve(&values, &metadata, access.https),
             gateway: Gateway::resolve(&values, &metadata),
             unused_routes: routes::unused(&values),
-            network_policy: NetworkPolicy::resolve(&values, &metadata),
+            network_policy: NetworkPolicy::resolve(&values, &metadata, &access),
             extra_objects: objects::resolve(&values, release, &metadata),
             patches: values.patches,
             settings: Settings {

@@ -5,6 +5,7 @@
 use std::path::{Path, PathBuf};
 
 use rqchart::internal::chart::OciReference;
+use rqchart::internal::generated_secrets::GeneratedSecret;
 use rqchart::values::Layer;
 use rqchart::{Manifest, Rendered, Renderer};
 use rqchart_core::internal::features::Line;
@@ -14,12 +15,13 @@ use serde_json::Value;
 
 use crate::error::Result;
 use crate::{
-    ApplyOptions, Change, Cluster, Comparison, Desired, Problem, Recovery, Registries, Release, Restore, Revision,
-    Status, Unfinished,
+    ApplyOptions, Change, Cluster, Comparison, Desired, Obstacle, Problem, Recovery, Registries, Release, Restore,
+    Revision, Status, Unfinished,
 };
 
 pub use crate::act::apply::{CurrentValues, StoreCheck};
 pub use crate::act::backup::{NewestCopy, SavedCopy};
+pub use crate::act::generate::generate_secret;
 pub use crate::act::sql::{
     PipedInput, PodEndpoint, PodTask, SqlConsole, SqlEndpoint, SqlInput, SqlPlan, SqlScreen, SqlSession,
 };
@@ -35,6 +37,9 @@ pub use crate::observe::scheduled::ScheduledCopy;
 
 /// The ids of the preflight checks. Some consequences of a plan are obstacles, too.
 pub const PREFLIGHT_CHECKS: &[&str] = crate::judge::change::ids::ALL;
+
+/// The id of the refusal to install a database without a password.
+pub const NO_PASSWORD: &str = crate::judge::change::ids::NO_PASSWORD;
 
 /// Returns whether a problem says that the application's workloads couldn't be read.
 pub fn hides_workloads(problem: &Problem) -> bool {
@@ -139,4 +144,10 @@ expose! {
 expose! {
     StatusExt for Status:
     fn add_comparison(self: &mut Self, rows: &Comparison);
+}
+
+expose! {
+    ChangeExt for Change:
+    fn allowed_obstacles(self: &Self) -> &[Obstacle];
+    fn new_secrets(self: &Self) -> &[GeneratedSecret];
 }

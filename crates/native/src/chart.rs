@@ -60,6 +60,7 @@ files! {
     "scripts/start.sh"
     "scripts/store.sh"
     "scripts/upload.sh"
+    "scripts/users.sh"
     "templates/certificates.yaml.tera"
     "templates/configmap-backup.yaml.tera"
     "templates/configmap-cdc.yaml.tera"
@@ -102,6 +103,7 @@ files! {
     "examples/seed.yaml"
     "examples/seed-local-volumes.yaml"
     "examples/single-node.yaml"
+    "examples/three-nodes.yaml"
     "examples/three-zones.yaml"
     "examples/users-and-tls.yaml"
 }
@@ -451,6 +453,11 @@ pub fn embedded_file(path: &str) -> Option<&'static str> {
 pub fn examples() -> impl Iterator<Item = (&'static str, &'static str)> {
     let name = |path: &'static str| path.strip_prefix("examples/")?.strip_suffix(".yaml");
     EXAMPLES.iter().filter_map(move |(path, text)| Some((name(path)?, *text)))
+}
+
+/// Returns the examples that `--preset` takes: those without generated Secrets. A pipeline that only renders would lack these Secrets.
+pub fn presets() -> impl Iterator<Item = (&'static str, &'static str)> {
+    examples().filter(|(_, text)| !text.contains("generate: true"))
 }
 
 /// Returns text with the line ends of Unix and without a byte order mark.

@@ -255,7 +255,9 @@ mod tests {
     use super::*;
 
     fn render(values: &Value) -> Vec<Manifest> {
-        crate::render(values.clone(), &crate::Target::new("rqdb", "db")).unwrap().objects()
+        let mut values = values.clone();
+        values["auth"]["openTo"] = "all".into();
+        crate::render(values, &crate::Target::new("rqdb", "db")).unwrap().objects()
     }
 
     fn texts(values: &Value) -> Vec<String> {

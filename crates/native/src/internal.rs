@@ -56,6 +56,6 @@ macro_rules! modules {
 }
 
 modules! {
-    chart, connect, diff, export, functions, import, input, objects, requirements, uploads, users;
+    chart, connect, diff, export, functions, generated_secrets, import, input, objects, requirements, uploads, users;
     plan, values
 }

@@ -95,6 +95,7 @@ mod error;
 mod export;
 mod findings;
 mod functions;
+mod generated_secrets;
 mod import;
 mod input;
 #[doc(hidden)]

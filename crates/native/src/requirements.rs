@@ -12,10 +12,10 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::Manifest;
 use crate::objects::release_namespace;
 use crate::objects::views::{ObjectExt as _, PodView, list, map, text};
 use crate::releases::database_workloads::{database_workload, is_backup_job};
+use crate::{Manifest, generated_secrets};
 use store::StoreSecret;
 
 /// An object or a bucket that must exist before the manifests are applied.
@@ -31,6 +31,9 @@ pub struct Requirement {
     pub keys: Vec<String>,
     /// A command that creates it, where one can. For a Secret it reads files with the names of its keys, or asks for each value.
     pub command: Option<String>,
+    /// Whether it is a Secret that the values ask rqchart to generate. `rqchart apply` then creates it.
+    #[serde(rename = "isGenerated")]
+    pub is_generated: bool,
 }
 
 /// Returns what the manifests use but don't contain, each once, in the order of the manifests.
@@ -42,11 +45,15 @@ pub fn find(manifests: &[Manifest]) -> Vec<Requirement> {
     for manifest in manifests {
         search.read(manifest);
     }
+    let generated = generated_secrets::find(manifests);
     for requirement in &mut search.found {
-        let extras = search.extras.get(&requirement.name).filter(|_| requirement.kind == "Secret");
-        requirement.command = match extras {
-            Some(extras) => extras.create_command(requirement, namespace),
-            None => requirement.create_command(namespace),
+        let is_secret = requirement.kind == "Secret";
+        let secret = generated.iter().find(|it| is_secret && it.name == requirement.name);
+        requirement.is_generated = secret.is_some();
+        requirement.command = match (secret, search.extras.get(&requirement.name).filter(|_| is_secret)) {
+            (Some(secret), _) => generated_secrets::create_command(std::slice::from_ref(secret)),
+            (None, Some(extras)) => extras.create_command(requirement, namespace),
+            (None, None) => requirement.create_command(namespace),
         };
     }
     search.found
@@ -284,7 +291,7 @@ impl Search<'_> {
         }
         let position = self.found.iter().position(|one| one.kind == kind && one.name == name).unwrap_or_else(|| {
             let (kind, name, purpose) = (kind.to_owned(), name.to_owned(), purpose.to_owned());
-            self.found.push(Requirement { kind, name, purpose, keys: Vec::new(), command: None });
+            self.found.push(Requirement { kind, name, purpose, keys: Vec::new(), command: None, is_generated: false });
             self.found.len() - 1
         });
         let known = &mut self.found[position].keys;

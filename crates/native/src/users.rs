@@ -2,7 +2,7 @@
 
 use rqchart_core::internal::POD_USERS;
 use rqchart_core::internal::topology::UsersSecret;
-use rqchart_core::settings::Auth;
+use rqchart_core::settings::{Auth, Password, Permission};
 use serde_json::{Value, json};
 
 /// Returns the manifest of a Secret with these users and with those of the pods.
@@ -29,6 +29,15 @@ pub fn opaque_secret(name: &str, namespace: Option<&str>, texts: &Value) -> Valu
     }
     json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": "Opaque", "stringData": texts })
 }
+
+/// Returns a password for 160 random bits. It needs no quotes in a shell, in YAML or in a URL.
+pub fn password(random: [u8; 20]) -> Password {
+    let text: String = random.iter().map(|byte| format!("{byte:02x}")).collect();
+    Password::new(text).expect("hexadecimal digits are printable")
+}
+
+/// The permissions of an application's user. Clients need `status` to find the nodes.
+pub const APPLICATION_PERMISSIONS: [Permission; 3] = [Permission::Execute, Permission::Query, Permission::Status];
 
 /// The key with the URL of the client Service.
 pub const ADDRESS_KEY: &str = "address";

@@ -10,7 +10,7 @@ fn open_with(kind: &str, spec: &Value) -> Value {
 }
 
 pub(crate) fn cases() -> Vec<Case> {
-    let open = || vec!["warning open-access /extraObjects/0"];
+    let open = || vec!["error open-access /extraObjects/0"];
     let alias = json!({ "ip": "10.0.0.1", "hostnames": ["a"] });
     let route = json!({ "to": { "kind": "Service", "name": "rqdb-client" } });
     let balancer =
@@ -57,7 +57,7 @@ pub(crate) fn cases() -> Vec<Case> {
         ),
         (
             json!({ "auth": {}, "patches": [{ "kind": "Service", "merge": { "spec": { "type": "NodePort" } } }] }),
-            vec!["warning open-access /patches/0"],
+            vec!["error open-access /patches/0"],
         ),
         (
             json!({ "tls": { "node": { "issuer": { "name": "a", "kind": "OwnIssuer" } } } }),

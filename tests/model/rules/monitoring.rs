@@ -30,7 +30,7 @@ pub(super) fn cases() -> Vec<Case> {
         ),
         (
             json!({ "metrics": { "exporter": { "enabled": true } } }),
-            vec!["warning open-access /metrics/exporter/scrapers"],
+            vec!["error open-access /metrics/exporter/scrapers"],
         ),
         (json!({ "metrics": { "exporter": { "enabled": true, "scrapers": [{ "podSelector": {} }] } } }), vec![]),
         (
@@ -42,7 +42,7 @@ pub(super) fn cases() -> Vec<Case> {
                 "metrics": { "exporter": { "enabled": true, "scrapers": [{ "podSelector": {} }] } },
                 "networkPolicy": { "enabled": false },
             }),
-            vec!["error unused-value /metrics/exporter/scrapers", "warning open-access /metrics/exporter/scrapers"],
+            vec!["error unused-value /metrics/exporter/scrapers", "error open-access /metrics/exporter/scrapers"],
         ),
         (
             json!({ "metrics": { "podMonitor": { "interval": "5s" } } }),

@@ -60,7 +60,7 @@ pub(super) fn cases() -> Vec<Case> {
                 "extraContainers": [{ "name": "a", "ports": [{ "name": "metrics", "containerPort": 4001 }] }],
             }),
             vec![
-                "warning open-access /metrics/exporter/scrapers",
+                "error open-access /metrics/exporter/scrapers",
                 "error name-clash /metrics/exporter/port",
                 "error name-clash /extraContainers/0",
             ],

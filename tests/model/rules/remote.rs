@@ -36,7 +36,7 @@ pub(crate) fn cases() -> Vec<Case> {
                 "scheduled": { "schedule": "@daily", "s3": { "bucket": "copies" }, "encryption": key },
                 "automatic": { "s3": { "bucket": "uploads", "path": "db" } },
             } }),
-            vec!["warning open-access /backup/automatic/s3"],
+            vec!["error open-access /backup/automatic/s3"],
         ),
         (scheduled(json!({ "encryption": key })), vec!["error unused-value /backup/scheduled/encryption"]),
         (
@@ -62,7 +62,10 @@ pub(crate) fn cases() -> Vec<Case> {
         (store("azure", json!({}), None), vec![wrong_type]),
         (store("googlecloudstorage", json!({}), None), vec![]),
         (store("sftp", json!({ "host": "a", "known_hosts_file": "b" }), None), vec![]),
-        (store("sftp", json!({ "host": "a" }), Some("store")), vec![missing]),
+        (
+            store("sftp", json!({ "host": "a" }), Some("store")),
+            vec!["error missing-key /backup/scheduled/remote/options"],
+        ),
         (store("sftp", json!({ "known_hosts_file": "b" }), Some("store")), vec![missing]),
         (store("sftp", json!({ "ssh": "ssh a" }), None), vec![]),
         (store("b2", json!({}), Some("store")), vec![]),

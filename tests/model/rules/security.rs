@@ -37,7 +37,22 @@ pub(super) fn cases() -> Vec<Case> {
         ),
         (
             json!({ "auth": {}, "services": { "client": { "type": "LoadBalancer" }, "perPod": { "enabled": true, "type": "NodePort" } } }),
-            vec!["warning open-access /services/client/type", "warning open-access /services/perPod/type"],
+            vec!["error open-access /services/client/type", "error open-access /services/perPod/type"],
+        ),
+        (
+            json!({ "auth": {}, "networkPolicy": { "enabled": false } }),
+            vec!["warning open-access /networkPolicy/enabled"],
+        ),
+        (json!({ "auth": { "openTo": "all" }, "networkPolicy": { "enabled": false } }), vec![]),
+        (
+            json!({ "auth": { "generate": true, "openTo": "namespace" }, "gateway": { "httpRoute": { "parentRefs": [{ "name": "a" }] } } }),
+            vec!["warning blocked-port /auth/openTo"],
+        ),
+        (json!({ "auth": { "generate": true, "existingSecret": "a" } }), vec!["error contradiction /auth/generate"]),
+        (json!({ "auth": { "generate": true, "anonymous": ["ready"] } }), vec!["error contradiction /auth/anonymous"]),
+        (
+            json!({ "tls": { "node": { "generate": true, "secretName": "a", "serverName": "b" } } }),
+            vec!["error contradiction /tls/node/secretName", "error contradiction /tls/node/serverName"],
         ),
         (
             json!({ "auth": {
@@ -77,7 +92,7 @@ pub(super) fn cases() -> Vec<Case> {
         ),
         (json!({ "tls": { "client": { "issuer": { "name": "a", "duration": "1h", "renewBefore": "5m" } } } }), vec![]),
         (
-            json!({ "tls": { "client": {}, "node": { "secretName": "a", "issuer": { "name": "b" }, "commonName": "x" } } }),
+            json!({ "tls": { "client": {}, "node": { "secretName": "a", "issuer": { "name": "b" }, "mutual": false, "commonName": "x" } } }),
             vec![
                 "error missing-key /tls/client",
                 "error contradiction /tls/node/issuer",

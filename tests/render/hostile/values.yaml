@@ -234,3 +234,4 @@ patches:
         value: { fieldx08: [freex46] }
 nameOverride: labelx08
 fullnameOverride: servicex02
+auth: { openTo: all }

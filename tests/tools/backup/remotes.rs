@@ -69,6 +69,7 @@ impl Server {
                 "bucket": bucket, "folder": "copies", "endpoint": url, "forcePathStyle": true, "credentialsSecret": { "name": "a" },
             } }),
             kind => json!({ "schedule": "@daily", "remote": {
+                "allowAnyHost": true,
                 "type": kind, "path": format!("{bucket}/copies"), "options": options, "secretName": "a",
             } }),
         };
@@ -232,7 +233,7 @@ fn exactly_the_passwords_of_a_store_are_obscured_and_b2_deletes_for_good() {
     for (kind, option, is_obscured) in
         [("netstorage", "secret", true), ("seafile", "library_key", true), ("onedrive", "link_password", false)]
     {
-        let remote = json!({ "type": kind, "path": "a", "secretName": "a" });
+        let remote = json!({ "type": kind, "path": "a", "secretName": "a", "allowAnyHost": true });
         let values = json!({ "backup": { "scheduled": { "schedule": "@daily", "remote": remote } } });
         let Some(uploader) = Uploader::for_values(&values) else { return };
         uploader.set_secret(&[(option, "plain")]);

@@ -7,7 +7,7 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("Watch, back up and repair", &["status", "logs", "shell", "backup", "restore", "recover"]),
     ("Write values", &["serve", "explain", "show", "schema", "import", "users"]),
     ("Check values", &["lint", "review", "simulate", "test"]),
-    ("Render for other tools", &["template", "export", "fn", "post-render", "argocd"]),
+    ("Render for other tools", &["template", "secrets", "export", "fn", "post-render", "argocd"]),
     ("Edit the chart", &["create", "package"]),
     ("Set up", &["completion"]),
 ];

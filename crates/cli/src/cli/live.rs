@@ -1,6 +1,8 @@
-//! The subcommands that talk to a running cluster.
+//! The subcommands that need `rqchart-live`. Nearly all of them talk to a running cluster.
 
-use crate::commands::{apply, backup, delete, history, list, logs, recover, restore, rollback, shell, status, test};
+use crate::commands::{
+    apply, backup, delete, history, list, logs, recover, restore, rollback, secrets, shell, status, test,
+};
 use crate::failure::Failure;
 use crate::verdict::Verdict;
 
@@ -44,6 +46,8 @@ pub(super) enum Command {
     Recover(recover::RecoverArgs),
     /// Open rqlite's shell in a running cluster
     Shell(shell::ShellArgs),
+    /// Write the Secrets of auth.generate and tls.node.generate, for kubectl, Helm or GitOps
+    Secrets(secrets::SecretsArgs),
 }
 
 impl Command {
@@ -64,6 +68,7 @@ impl Command {
             Self::Restore(args) => restore::run(&args),
             Self::Recover(args) => recover::run(&args),
             Self::Shell(args) => shell::run(&args),
+            Self::Secrets(args) => secrets::run(&args),
         }
     }
 }

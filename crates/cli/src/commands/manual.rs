@@ -30,7 +30,7 @@ pub(crate) struct ManArgs {
 
 pub(crate) fn completion(args: &CompletionArgs, mut command: Command) -> Result<Verdict, Failure> {
     command.build();
-    let presets: Vec<_> = chart::examples().map(|(name, text)| (name.to_owned(), about(text).to_owned())).collect();
+    let presets: Vec<_> = chart::presets().map(|(name, text)| (name.to_owned(), about(text).to_owned())).collect();
     let command = with_values(command, "presets", &presets);
     let scenarios = scenarios()?;
     let mut command = with_values(command, "scenario", &scenarios);

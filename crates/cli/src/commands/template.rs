@@ -13,7 +13,7 @@ use crate::flags::{FindingArgs, ReleaseArgs, ValueArgs, helm_variables};
 use crate::fleet::{self, Fleet, Options};
 use crate::output::release_folder::{Owner, ReleaseFolder};
 use crate::release::{Operation, Releases};
-use crate::render::hooks;
+use crate::render::{hooks, notes};
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -65,12 +65,14 @@ pub(crate) fn run(args: &TemplateArgs) -> Result<Verdict, Failure> {
     if let Some(topology) = &rendered.topology {
         helm_variables::warn_of_namespace(args.release.place.namespace.as_deref(), &topology.namespace);
     }
+    let note = notes::about_secrets(&rendered);
     let findings = args.findings.filter(rendered.findings);
     report::findings(&findings);
     let verdict = args.findings.verdict(&findings);
     if verdict == Verdict::Findings {
         return Ok(verdict);
     }
+    note.iter().for_each(|note| report::note(note));
     if args.no_hooks {
         hooks::leave_out(&mut rendered.documents);
     } else if args.show_only.is_empty() {

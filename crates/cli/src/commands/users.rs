@@ -6,8 +6,6 @@
 mod edit;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{self, IsTerminal};
-use std::path::Path;
 
 use clap::Args;
 use rqchart::internal::users;
@@ -96,7 +94,10 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
         let password = password(&name)?;
         auth.users.push(User::new(Username::new(name).expect("it was checked"), password, permissions));
     }
-    write(args.output.as_deref().expect("it is required"), &rqchart::internal::yaml_document(&secret(args, &auth)))?;
+    output::write_secrets(
+        args.output.as_deref().expect("it is required"),
+        &rqchart::internal::yaml_document(&secret(args, &auth)),
+    )?;
     if renews_any {
         report::note(
             "this Secret has new random passwords. If it replaces one that is in use, clients and pods can't log in: \
@@ -204,26 +205,4 @@ fn read_passwords(
         }
     }
     passwords
-}
-
-fn write(file: &str, text: &str) -> Result<(), Failure> {
-    if file == "-" {
-        if io::stdout().is_terminal() {
-            return Err(Failure::new(
-                "a terminal shows passwords to others: write to a file, or add `| kubectl create -f -`",
-            ));
-        }
-        return output::print(text);
-    }
-    let path = Path::new(file);
-    if path.exists() {
-        let message = format!("{file} exists already, and its passwords would be lost: write to another file");
-        return Err(Failure::new(message));
-    }
-    let name = path.file_name().and_then(|name| name.to_str());
-    let name = name.ok_or_else(|| Failure::new(format!("{file} can't be the name of a file")))?;
-    #[cfg(unix)]
-    rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o077));
-    let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    output::write_files(dir, vec![(name.to_owned(), text)])
 }

@@ -26,12 +26,12 @@ pub(super) const ALL: &[Row] = &[
     ),
     (
         "missing-object",
-        "Pods need something that doesn't exist: a Secret or one of its keys, a ConfigMap, PersistentVolumeClaim (PVC), ServiceAccount, issuer, or a class such as a PriorityClass.",
+        "Pods need something that doesn't exist: a Secret or one of its keys, a ConfigMap, PersistentVolumeClaim (PVC), ServiceAccount, issuer, or a class such as a PriorityClass. A generated Secret is created only once, so one that was lost counts, too.",
         "Create it. If a controller creates it, add `--allow missing-object`.",
     ),
     (
         "certificate-invalid",
-        "Pods would start with a certificate that has expired, or that lacks their DNS name, whatever the cluster's domain is. Other flaws of a certificate are warnings.",
+        "Pods would start with a certificate that has expired, that lacks their DNS name, or that lacks the usage clientAuth for mutual TLS. Other flaws of a certificate are warnings.",
         "Correct the Secret as the message says: docs/certificates.md. If something replaces it before the pods start, add `--allow certificate-invalid`.",
     ),
     (
@@ -83,5 +83,15 @@ pub(super) const ALL: &[Row] = &[
         "dropped-manifests",
         "The last run has got the application as manifests with `-f`, and this one has none, as after a failed `helm template`. That would delete the application.",
         "Correct the command that renders them: docs/shipping.md. `--reuse-values` keeps the stored manifests. To keep only the database, add `--allow dropped-manifests`.",
+    ),
+    (
+        "no-password",
+        "A first install has no users, or lets everybody read or change the data, and its values don't say that it is open.",
+        "Set `auth.generate` to true: docs/users.md. If it may be open, set `auth.openTo` to `namespace` or `all`, or add `--allow no-password`.",
+    ),
+    (
+        "incomplete-user",
+        "A user in the Secret's users.json lacks `username`, `password` or `perms`, so the pods lock that user out.",
+        "Write all three fields: docs/users.md. If that user needs no access, add `--allow incomplete-user`.",
     ),
 ];

@@ -365,6 +365,16 @@ pub(super) const WARNINGS: &[Row] = &[
         "rqchart has taken objects over from Helm, but Helm still lists their release. `helm uninstall` would delete them.",
         "Run the printed command. It deletes only the Secrets with Helm's record.",
     ),
+    (
+        "unsafe-setting",
+        "The release's values turn a safe default off, such as with `auth.openTo: all`. A revision of an older rqchart counts as having the values that keep its behaviour.",
+        "Follow the printed advice. Then remove that value.",
+    ),
+    (
+        "incomplete-user",
+        "A user in the Secret's users.json lacks `username`, `password` or `perms`.",
+        "Write all three fields, and restart the pods with `rqchart apply`.",
+    ),
     ("backup-suspended", "The schedule of backup.scheduled is paused.", "Set backup.scheduled.suspend to false."),
     ("certificate-expires", "A certificate expires within a week.", "Renew it: docs/certificates.md."),
     (

@@ -1,7 +1,7 @@
 //! The sources that the value flags name: presets, a link, files and `--set` flags. Files with manifests are the application.
 
 use rqchart::internal::ApplicationExt as _;
-use rqchart::internal::chart::examples;
+use rqchart::internal::chart::{examples, presets};
 use rqchart::internal::input::CHART_VALUES;
 use rqchart::internal::link::{self, State};
 use rqchart::internal::values::{self, Layer};
@@ -58,8 +58,8 @@ impl<'a> Sources<'a> {
                 _ => files.push((display_name(name), bytes)),
             }
         }
-        let preset = |name: &String| Ok((format!("--preset {name}"), example(name)?));
-        let presets = args.presets.iter().map(preset).collect::<Result<_, Failure>>()?;
+        let layer = |name: &String| Ok((format!("--preset {name}"), preset(name)?));
+        let presets = args.presets.iter().map(layer).collect::<Result<_, Failure>>()?;
         let set_file_paths = args.set_file.iter().map(|argument| values::set_file_paths(argument));
         let set_files = set_file_paths.map(|paths| paths.iter().map(|path| read(path)).collect()).collect();
         let open = |link: &String| {
@@ -170,6 +170,18 @@ impl Sources<'_> {
         merged.values().as_object().is_some_and(|map| !map.is_empty())
             || merged.findings().iter().any(Finding::is_error)
     }
+}
+
+/// Returns the text of an example that `--preset` takes.
+fn preset(name: &str) -> Result<&'static str, Failure> {
+    let text = example(name)?;
+    if presets().any(|(_, preset)| preset == text) {
+        return Ok(text);
+    }
+    Err(Failure::new(format!(
+        "the example {name} is no preset, because it needs generated Secrets that manifests don't contain. For three voters on three \
+         nodes without them, write --preset three-nodes. To use the example, start a values file from it: rqchart show examples {name}"
+    )))
 }
 
 /// Returns the text of an example.

@@ -12,7 +12,8 @@ use rqchart::internal::objects::ManifestExt as _;
 use rqchart_core::internal::diagnostic::closest;
 use rqchart_core::internal::plan::direct_text;
 use rqchart_live::internal::{
-    ApplyOptionsExt as _, ClusterExt as _, DesiredExt as _, FirstCopy, RevisionExt as _, hides_workloads,
+    ApplyOptionsExt as _, ChangeExt as _, ClusterExt as _, DesiredExt as _, FirstCopy, NO_PASSWORD, RevisionExt as _,
+    hides_workloads,
 };
 use rqchart_live::{
     ApplyOptions, Change, Cluster, Desired, Obstacle, Problem, ProblemKind, Proposal, Revision, Status, Unfinished,
@@ -103,6 +104,7 @@ impl ChangeArgs {
     fn options(&self, create_namespace: bool) -> ApplyOptions {
         let mut options = ApplyOptions::default();
         options.allow = allow::obstacles(&self.allow);
+        options.allow.extend(self.asks_for_password().then(|| NO_PASSWORD.to_owned()));
         options.take_over = self.take_over;
         if let Some(folder) = &self.backup_dir {
             (options.backup_folder, options.back_up_before_hooks) = (folder.clone(), true);
@@ -116,6 +118,11 @@ impl ChangeArgs {
             options = options.with_confirm(|_| ask());
         }
         options
+    }
+
+    /// Whether a person can accept a database without a password, so that it is a question instead of a refusal.
+    fn asks_for_password(&self) -> bool {
+        !self.yes && !self.dry_run && io::stdin().is_terminal() && !self.allow.iter().any(|id| id == NO_PASSWORD)
     }
 
     /// Returns the warnings about values that `--allow` leaves out.
@@ -184,17 +191,27 @@ impl ChangeArgs {
         offers_keep: bool,
     ) -> Result<Answer, Failure> {
         end_bar();
-        if let Some(verdict) = show(cluster, desired, change)? {
-            return Ok(Break(Some(verdict)));
-        }
+        let refusal = show(cluster, desired, change)?;
         if change.is_install() {
             Box::pin(name_other_releases(cluster, desired.release())).await;
+        }
+        if refusal.is_some() {
+            return Ok(Break(refusal));
         }
         if self.dry_run {
             print_prose("\nAll preflight checks have passed. Nothing was changed, because this is a dry run.")?;
             return Ok(Break(Some(Verdict::Fine)));
         }
         print_prose("\n")?;
+        let no_password = change.allowed_obstacles().iter().find(|it| it.id == NO_PASSWORD);
+        if let Some(obstacle) = no_password.filter(|_| self.asks_for_password()) {
+            report::warning(&obstacle.message);
+            let answer = tokio::task::spawn_blocking(|| prompt("Type open to install it without a password: ")).await;
+            return match answer.as_deref() {
+                Ok("open") => Ok(Continue(())),
+                _ => Err(Failure::new("nothing was changed, because the answer wasn't open")),
+            };
+        }
         let is_confirmed = self.yes || change.plan.steps.is_empty() && !self.take_over;
         if is_confirmed || !offers_keep || !io::stdin().is_terminal() {
             return confirm(is_confirmed).await.map(Continue);
@@ -238,6 +255,10 @@ fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<
         return Ok(Some(Verdict::NeedsSteps));
     }
     print_prose(&format!("Plan for {release}\n{}", direct_text(&change.plan)))?;
+    let secrets: Vec<_> = change.new_secrets().iter().map(|secret| format!("Secret/{}", secret.name)).collect();
+    if !secrets.is_empty() {
+        print_prose(&format!("\nBefore these steps, rqchart generates {}.\n", secrets.join(" and ")))?;
+    }
     let risks: String =
         desired.features().iter().filter(|it| it.is_risk).map(|it| format!("  ! {}\n", it.text)).collect();
     if change.is_install() && !risks.is_empty() {

@@ -17,6 +17,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use tempfile::TempDir;
 
+use super::secrets::has_secret;
 use crate::failure::Failure;
 use moves::{Folders, Moves};
 
@@ -63,15 +64,18 @@ impl Staging {
         Ok(Self { temporary, created, _lock: lock, interrupts, dir: dir.to_owned(), changes })
     }
 
-    /// Prepares a file, unless it has this content already.
+    /// Prepares a file, unless it has this content already. Only its owner can read a file with a Secret.
     pub(crate) fn write(&self, name: &str, bytes: &[u8]) -> Result<(), Failure> {
         self.check_interrupts()?;
         let target = self.dir.join(name);
-        if fs::read(&target).is_ok_and(|present| present == bytes) {
+        let is_private = has_secret(name, bytes);
+        if fs::read(&target).is_ok_and(|present| present == bytes) && !(is_private && is_shared(&target)) {
             return Ok(());
         }
         let number = self.add(Change { name: name.to_owned(), is_removal: false });
-        stage(&self.staged(number), bytes, &target).map_err(|error| Failure::io("write", &target, &error))
+        let staged = self.staged(number);
+        let written = if is_private { stage_private(&staged, bytes) } else { stage(&staged, bytes, &target) };
+        written.map_err(|error| Failure::io("write", &target, &error))
     }
 
     /// Prepares the removal of a file.
@@ -207,6 +211,25 @@ fn lock(dir: &Path) -> Option<fs::File> {
 #[cfg(not(unix))]
 fn lock(_: &Path) -> Option<fs::File> {
     None
+}
+
+/// Writes a file with the mode 600.
+fn stage_private(staged: &Path, bytes: &[u8]) -> io::Result<()> {
+    let mut options = fs::File::options();
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    options.write(true).create_new(true).open(staged)?.write_all(bytes)
+}
+
+/// Whether others than its owner have a permission for a file.
+#[cfg(unix)]
+fn is_shared(file: &Path) -> bool {
+    fs::metadata(file).is_ok_and(|it| std::os::unix::fs::MetadataExt::mode(&it) & 0o077 != 0)
+}
+
+#[cfg(not(unix))]
+fn is_shared(_: &Path) -> bool {
+    false
 }
 
 /// Writes a file that will replace `target`, with the permissions of `target`.

@@ -23,7 +23,7 @@ fn a_chart_without_files_renders_the_objects_of_the_built_in_one() {
     let workdir = Workdir::new();
     workdir.write("shop/Chart.yaml", "{name: shop, version: 7.0.0, extends: rqlite}");
     workdir.run("rqchart package --chart shop").success();
-    for (preset, _) in sample(chart::examples()) {
+    for (preset, _) in sample(chart::presets()) {
         let built_in = workdir.run(&format!("rqchart template rqdb --preset {preset}"));
         let expected = built_in.stdout().replace("# Source: rqlite/", "# Source: shop/");
         for chart in ["shop", "shop-7.0.0.tgz"] {

@@ -153,7 +153,7 @@ fn the_nearest_alternative_names_the_mistake() {
 }
 
 #[test]
-fn only_lint_warns_of_a_refused_patch_and_of_a_chart_that_exposes_the_database() {
+fn only_lint_warns_of_a_refused_patch_and_a_chart_may_not_expose_an_open_database() {
     let workdir = with_data("a: b");
     let ingress = "apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -163,11 +163,12 @@ spec: { defaultBackend: { service: { name: {{ names.client }}, port: { name: htt
     let values = "patches: [{ kind: StatefulSet, merge: { spec: { minReadySecond: 1 } } }]";
     let report = lint(&workdir, values);
     for expected in [
-        "warning[open-access]: Ingress web: it lets anyone who can reach it read and change all data (templates/app-config.yaml)",
+        "error[open-access]: Ingress web: it lets anyone who can reach it into the database, without a password (templates/app-config.yaml)",
         "warning[kubernetes-field]: patches[0]: StatefulSet rqlite: spec.minReadySecond: Kubernetes has no field",
     ] {
         assert!(report.contains(expected), "{report}");
     }
-    workdir.run("rqchart template --strict --chart shop -f v.yaml").success();
+    assert_eq!(workdir.run("rqchart template --chart shop -f v.yaml").code, 1);
+    workdir.run("rqchart template --strict --chart shop -f v.yaml --set auth.openTo=all").success();
     assert_snapshot!(lint(&workdir, "auth: { existingSecret: users }"), @"$ rqchart lint --chart shop -f v.yaml");
 }

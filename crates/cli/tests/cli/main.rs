@@ -5,6 +5,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "these tests write the files that the program reads")]
 
+mod access;
 mod application;
 mod broken_charts;
 mod chart_files;
@@ -41,6 +42,8 @@ mod review;
 #[path = "../../../../tests/support/sample.rs"]
 #[expect(unreachable_pub, reason = "the file also belongs to a library")]
 mod sample;
+#[cfg(feature = "live")]
+mod secrets;
 mod shared_backups;
 mod silent_mistakes;
 mod simulate;

@@ -216,9 +216,9 @@ fn files_that_a_release_no_longer_has_are_removed() {
         "--set-json 'extraObjects=[{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"a\"}}]'";
     workdir.run(&format!("{TEMPLATE} {extra}")).success();
     workdir.write("out/rqlite/templates/mine.yaml", "---\n# Source: rqlite/templates/mine.yaml\nkind: Mine\n");
-    workdir.run(&format!("{TEMPLATE} --set networkPolicy.enabled=false -s statefulset.yaml")).success();
+    workdir.run(&format!("{TEMPLATE} --set networkPolicy.enabled=false,auth.openTo=all -s statefulset.yaml")).success();
     assert!(workdir.files("out").contains_key("rqlite/extraObjects/0.yaml"), "this was only a part of the release");
-    workdir.run(&format!("{TEMPLATE} --set networkPolicy.enabled=false")).success();
+    workdir.run(&format!("{TEMPLATE} --set networkPolicy.enabled=false,auth.openTo=all")).success();
     let files = workdir.files("out");
     assert!(
         !files.contains_key("rqlite/extraObjects/0.yaml") && !files.contains_key("rqlite/templates/networkpolicy.yaml")
@@ -299,7 +299,7 @@ fn the_kustomization_lists_the_files() {
     let before = workdir.read("out/rqlite/Kustomization");
     workdir.run(&format!("{TEMPLATE} -s statefulset.yaml")).success();
     assert_eq!(workdir.read("out/rqlite/Kustomization"), before);
-    workdir.run(&format!("{TEMPLATE} --set networkPolicy.enabled=false")).success();
+    workdir.run(&format!("{TEMPLATE} --set networkPolicy.enabled=false,auth.openTo=all")).success();
     let lines: Vec<_> = before.lines().filter(|line| !line.contains("extraO") && !line.contains("networkp")).collect();
     assert_eq!(workdir.read("out/rqlite/Kustomization"), lines.join("\n") + "\n");
 }

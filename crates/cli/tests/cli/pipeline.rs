@@ -17,7 +17,7 @@ fn a_folder_that_is_taken_for_a_release_fails_a_strict_check() {
 
 #[test]
 fn presets_with_several_voters_pass_a_strict_check() {
-    for (name, _) in chart::examples() {
+    for (name, _) in chart::presets() {
         let run = Workdir::new().run(&format!("rqchart lint --strict --preset {name}"));
         assert_eq!(run.code, i32::from(["development", "single-node"].contains(&name)), "{run}");
     }

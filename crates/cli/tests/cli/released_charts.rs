@@ -58,9 +58,46 @@ fn released_charts_render_all_their_examples() {
         assert_eq!(examples.len(), if is_since_2432175(commit) { 14 } else { 11 }, "{commit}");
         let examples = examples.into_keys().map(|name| format!("chart/examples/{name}"));
         for values in sample(examples.chain([most_values(&workdir)])) {
-            let run = workdir.run(&format!("rqchart template rqdb --chart chart -f {values}"));
-            assert!(run.code == 0 && run.stdout().contains("\nkind: StatefulSet\n"), "{commit}: {run}");
+            let run = render_accepting(&workdir, &format!("--chart chart -f {values}"));
+            assert!(run.contains("\nkind: StatefulSet\n"), "{commit}: {run}");
         }
+    }
+}
+
+/// Renders with the lines that the errors name, and returns the manifests. The changelog must have each of these lines.
+fn render_accepting(workdir: &Workdir, flags: &str) -> String {
+    let mut command = format!("rqchart template rqdb {flags}");
+    let first = workdir.run(&command);
+    if first.code == 0 {
+        return first.stdout().to_owned();
+    }
+    let errors = first.to_string();
+    for (index, rest) in errors.split("add this to the values: ").skip(1).enumerate() {
+        let line = rest.lines().next().unwrap();
+        assert!(include_str!("../../../../CHANGELOG.md").contains(&format!("`{line}`")), "{line}");
+        workdir.write(&format!("accept-{index}.yaml"), line);
+        command.push_str(&format!(" -f accept-{index}.yaml"));
+    }
+    let run = workdir.run(&command);
+    assert_eq!(run.code, 0, "{run}");
+    run.stdout().to_owned()
+}
+
+#[test]
+fn values_that_a_release_has_accepted_render_with_the_lines_that_their_errors_name() {
+    let workdir = Workdir::new();
+    let scheduled = "schedule: '@daily', remote: {type: sftp, path: a, options: {host: a}}";
+    let upload = "automatic: {s3: {bucket: copies, path: a}}";
+    for values in [
+        "services: {client: {externalIPs: [192.0.2.1]}}".to_owned(),
+        "{auth: {anonymous: [query], probePassword: p, memberPassword: m}, ingress: {hosts: [{host: a.example.com}]}}"
+            .to_owned(),
+        "{auth: {existingSecret: a}, metrics: {exporter: {enabled: true}}, networkPolicy: {enabled: false}}".to_owned(),
+        format!("backup: {{{upload}, scheduled: {{{scheduled}, encryption: {{secretName: a}}}}}}"),
+    ] {
+        workdir.write("values.yaml", &values);
+        assert_eq!(workdir.run("rqchart template rqdb -f values.yaml").code, 1, "{values}");
+        render_accepting(&workdir, "-f values.yaml");
     }
 }
 
@@ -240,10 +277,9 @@ const MORE_VALUES: [&str; 4] = [
 
 /// Returns a checksum of the [`FIXED_FIELDS`] that some values render with the built-in chart.
 fn fixed_fields(workdir: &Workdir, flags: &str) -> String {
-    let run = workdir.run(&format!("rqchart template rqdb {flags}"));
-    assert_eq!(run.code, 0, "{run}");
+    let manifests = render_accepting(workdir, flags);
     let mut fields = BTreeSet::new();
-    for document in serde_yaml::Deserializer::from_str(&with_released_rqlite(run.stdout())) {
+    for document in serde_yaml::Deserializer::from_str(&with_released_rqlite(&manifests)) {
         let mut object = Value::deserialize(document).expect("manifests are YAML");
         object.sort_all_objects();
         for (kind, keys) in FIXED_FIELDS.iter().filter(|(kind, _)| object["kind"] == *kind) {

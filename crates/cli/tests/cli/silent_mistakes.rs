@@ -190,7 +190,7 @@ fn each_field_of_a_variable_that_can_be_null_is_known() {
          {% endfor %}{% endif %}{% endfor %}'",
     );
     let flags = "--set cdc.endpoint=http://a,backup.scheduled.schedule=@daily,membership.prune=true,networkPolicy.enabled=true \
-                 --set 'ingress.hosts[0].host=a.example.com,serviceAccount.create=true'";
+                 --set 'ingress.hosts[0].host=a.example.com,serviceAccount.create=true,auth.openTo=all'";
     let run = workdir.run(&format!("rqchart template --chart shop {flags} --show-only templates/app.yaml"));
     let object: serde_json::Value = serde_yaml::from_str(run.stdout()).unwrap_or_else(|_| panic!("{run}"));
     let fields = object["data"]["a"].as_str().unwrap_or_else(|| panic!("{run}"));

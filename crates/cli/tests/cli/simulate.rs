@@ -69,7 +69,7 @@ fn failures_that_two_voters_do_not_survive_have_a_cause() {
 #[test]
 fn each_format_says_what_a_node_that_is_gone_does() {
     for format in ["table", "timeline", "json", "svg"] {
-        let run = Workdir::new().run(&format!("rqchart simulate rqdb --preset production -s node-gone -o {format}"));
+        let run = Workdir::new().run(&format!("rqchart simulate rqdb --preset three-nodes -s node-gone -o {format}"));
         assert_eq!(run.code, 1, "{run}");
         for part in ["degraded", "stuck in Terminating", "until Kubernetes notices"] {
             assert!(run.stdout().contains(part), "{run}");

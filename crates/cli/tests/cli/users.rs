@@ -124,20 +124,21 @@ fn access_to_the_data_without_a_password_gets_a_warning() {
 }
 
 #[test]
-fn an_upload_beside_encrypted_backups_gets_a_warning() {
+fn an_upload_beside_encrypted_backups_is_an_error() {
     let workdir = Workdir::with_values(
         "backup:
   scheduled: {schedule: '@daily', s3: {bucket: copies}, encryption: {secretName: key}}
   automatic: {s3: {bucket: uploads, path: db}}
 ",
     );
-    let warns = |flags: &str| {
-        workdir.run(&format!("rqchart lint -f values.yaml {flags}")).to_string().contains("backup-plain-upload")
-    };
-    assert_eq!(
-        ["", "--set backup.suspendAutomatic=true", "--set backup.scheduled.encryption=null"].map(warns),
-        [true, false, false]
-    );
+    let code = |flag: &str| workdir.run(&format!("rqchart lint -f values.yaml --set backup.{flag}")).code;
+    let flags = [
+        "suspendAutomatic=false",
+        "suspendAutomatic=true",
+        "scheduled.encryption=null",
+        "scheduled.encryption.allowPlainUploads=true",
+    ];
+    assert_eq!(flags.map(code), [1, 0, 0, 0]);
 }
 
 /// Earlier versions gave all passwords to the backup job and to the pruner.

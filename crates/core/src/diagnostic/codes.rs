@@ -169,8 +169,9 @@ codes! {
     }
     OpenAccess "open-access" {
         because "Anyone who can reach rqlite can do everything, or more than check its state."
-        fix "Add users in auth, and allow only ready and status in auth.anonymous."
-        Warning Values "services:\n  client: { type: LoadBalancer }\n"
+        fix "Add users in auth, and allow only ready and status in auth.anonymous. The hint names the line that accepts the risk instead."
+        Warning Values "networkPolicy: { enabled: false }\n"
+        Error Values "services:\n  client: { type: LoadBalancer }\n"
     }
     PlainPasswords "plain-passwords" {
         because "An Ingress, a load balancer or a node port has no certificate, so passwords cross the network unencrypted."

@@ -59,6 +59,20 @@ pub(super) fn users(topology: &Topology) -> Statement {
     }
 }
 
+pub(super) fn no_password(topology: &Topology) -> Statement {
+    let is_for_namespace = topology.network_policy.as_ref().is_some_and(|policy| policy.is_for_namespace);
+    let clients = if is_for_namespace { "each pod of the namespace" } else { "whoever may connect" };
+    risk(format!("No password: {clients} can read and change all data."))
+}
+
+pub(super) fn node_tls(topology: &Topology) -> Statement {
+    if topology.access.tls.node.as_ref().is_some_and(|node| node.mutual) {
+        fact("The pods use TLS between each other, and each must show a certificate.")
+    } else {
+        risk("The pods use TLS between each other, but ask for no certificate.")
+    }
+}
+
 pub(super) fn client_tls(topology: &Topology) -> Statement {
     fact(if topology.access.is_mutual { "Clients use HTTPS, and show a certificate." } else { "Clients use HTTPS." })
 }

@@ -10,6 +10,7 @@ pub const WITHOUT_FEATURE: &str = "affinity annotations antiAffinity clusterDoma
     termination* tolerations topologySpreadConstraints updateStrategy";
 
 const SCHEDULE: (&str, &str) = ("/backup/scheduled/schedule", r#""0 2 * * *""#);
+const OPEN: (&str, &str) = ("/auth/openTo", r#""all""#);
 const CERTIFICATE: &str = "a Secret with a certificate, or an issuer of cert-manager";
 const BUCKET: &str = "a bucket, and its keys in a Secret";
 
@@ -104,12 +105,12 @@ pub static FEATURES: &[Feature] = &[
     Feature {
         name: "users",
         settings: &["/auth"],
-        signs: &["/auth/existingSecret", "/auth/users", "/auth/anonymous"],
-        needs: "a Secret with the users, unless the values have them",
+        signs: &["/auth/generate", "/auth/existingSecret", "/auth/users", "/auth/anonymous"],
+        needs: "a Secret with the users, unless it is generated or the values have them",
         sample: &[("/auth/existingSecret", r#""rqlite-users""#)],
         is_on: |it| it.access.authenticates,
         describe: lines::users,
-        describe_absence: |_| Some(lines::risk("No password: whoever may connect can read and change all data.")),
+        describe_absence: |it| Some(lines::no_password(it)),
         ..USUAL
     },
     Feature {
@@ -128,10 +129,10 @@ pub static FEATURES: &[Feature] = &[
         label: "TLS between pods",
         settings: &["/tls/node"],
         signs: &["/tls/node"],
-        needs: CERTIFICATE,
+        needs: "a certificate, unless it is generated",
         sample: &[("/tls/node", r#"{"secretName": "rqlite-tls"}"#)],
         is_on: |it| it.access.tls.node.is_some(),
-        describe: |_| lines::fact("The pods use TLS between each other."),
+        describe: lines::node_tls,
         ..USUAL
     },
     Feature {
@@ -140,7 +141,7 @@ pub static FEATURES: &[Feature] = &[
         settings: &["/ingress"],
         signs: &["/ingress/hosts"],
         needs: "an Ingress controller",
-        sample: &[("/ingress/hosts", r#"[{"host": "db.example.com"}]"#)],
+        sample: &[("/ingress/hosts", r#"[{"host": "db.example.com"}]"#), OPEN],
         is_on: |it| it.ingress.is_some(),
         describe: lines::ingress,
         ..USUAL
@@ -151,7 +152,10 @@ pub static FEATURES: &[Feature] = &[
         settings: &["/gateway"],
         signs: &["/gateway/httpRoute/parentRefs", "/gateway/tlsRoute/parentRefs"],
         needs: "a Gateway",
-        sample: &[("/gateway/httpRoute", r#"{"parentRefs": [{"name": "public"}], "hostnames": ["db.example.com"]}"#)],
+        sample: &[
+            ("/gateway/httpRoute", r#"{"parentRefs": [{"name": "public"}], "hostnames": ["db.example.com"]}"#),
+            OPEN,
+        ],
         is_on: |it| it.gateway.http_route.is_some() || it.gateway.tls_route.is_some(),
         describe: |_| lines::fact("Clients elsewhere connect through a Gateway."),
         ..USUAL
@@ -169,7 +173,7 @@ pub static FEATURES: &[Feature] = &[
             "/readers/service/type=NodePort",
             "/readers/service/externalIPs",
         ],
-        sample: &[("/services/client/type", r#""NodePort""#)],
+        sample: &[("/services/client/type", r#""NodePort""#), OPEN],
         is_on: |it| lines::exposed_services(it).next().is_some(),
         describe: lines::external_services,
         ..USUAL
@@ -248,7 +252,7 @@ pub static FEATURES: &[Feature] = &[
             SCHEDULE,
             (
                 "/backup/scheduled/remote",
-                r#"{"type": "sftp", "path": "backups", "options": {"host": "sftp", "user": "rqlite"}, "secretName": "sftp"}"#,
+                r#"{"type": "sftp", "path": "backups", "options": {"host": "sftp", "user": "rqlite"}, "secretName": "sftp", "allowAnyHost": true}"#,
             ),
         ],
         is_on: |it| it.settings.backup.scheduled.remote.is_some(),
@@ -261,7 +265,7 @@ pub static FEATURES: &[Feature] = &[
         signs: &["/backup/scheduled/encryption"],
         needs: "a Secret with a key, and a copy of that key outside of the cluster",
         builds_on: Some("scheduled-remote"),
-        sample: &[("/backup/scheduled/encryption", r#"{"secretName": "backup-key"}"#)],
+        sample: &[("/backup/scheduled/encryption", r#"{"secretName": "backup-key", "allowPlainUploads": true}"#)],
         is_on: |it| it.settings.backup.scheduled.encryption.is_some(),
         describe: lines::encryption,
         ..USUAL
@@ -330,6 +334,7 @@ pub static FEATURES: &[Feature] = &[
         needs: "Prometheus, and its operator for a PodMonitor and alerts",
         sample: &[
             ("/metrics/exporter/enabled", "true"),
+            ("/metrics/exporter/scrapers", r#"[{"podSelector": {"matchLabels": {"app": "prometheus"}}}]"#),
             ("/metrics/podMonitor/enabled", "true"),
             ("/metrics/alerts/enabled", "true"),
         ],

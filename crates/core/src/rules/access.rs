@@ -2,25 +2,30 @@
 
 use std::collections::BTreeSet;
 
-use super::routes::rendered_routes;
 use super::services::services;
 use crate::diagnostic::{Code, Finding, Report};
-use crate::settings::{Auth, Duration, Issuer, ServiceType};
+use crate::opt_outs::OPEN_TO_ALL;
+use crate::settings::{Auth, Duration, Issuer, NodeTls, ServiceType};
 use crate::topology::access::POD_USERS;
 use crate::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, Topology};
 
-/// Users must come either from values or from an existing Secret.
+/// Users must come from one place: the values, an existing Secret or a generated one.
 pub(super) fn users(topology: &Topology, findings: &mut Vec<Finding>) {
     let auth = &topology.access.auth;
     let has_users = !auth.users.is_empty() || !auth.anonymous.is_empty();
-    if has_users && auth.existing_secret.is_some() {
+    if auth.generate && auth.existing_secret.is_some() {
+        let message = "generate can't be combined with existingSecret";
+        findings.error(Code::Contradiction, "/auth/generate", message).hint("keep one of them");
+    }
+    if has_users && topology.access.external_users.is_some() {
+        let setting = if auth.generate { "generate" } else { "existingSecret" };
         if auth.users.is_empty() {
-            let message = "anonymous can't be combined with existingSecret";
+            let message = format!("anonymous can't be combined with {setting}");
             let hint = "remove it, and add the user `*` to users.json in the Secret";
             findings.error(Code::Contradiction, "/auth/anonymous", message).hint(hint);
         } else {
-            let message = "existingSecret can't be combined with users";
-            findings.error(Code::Contradiction, "/auth/existingSecret", message).hint("keep one of them");
+            let message = format!("{setting} can't be combined with users");
+            findings.error(Code::Contradiction, format!("/auth/{setting}"), message).hint("keep one of them");
         }
     } else {
         pod_passwords(auth, has_users, topology.backup.scheduled.is_some(), findings);
@@ -89,30 +94,24 @@ fn usernames(auth: &Auth, findings: &mut Vec<Finding>) {
     }
 }
 
-/// Warns if the database can be changed, or read from outside the cluster, without a password.
-pub(super) fn open_access(topology: &Topology, findings: &mut Vec<Finding>) {
+/// Warns of a permission that opens the data to everybody, unless the values say that the database is open.
+pub(super) fn anonymous(topology: &Topology, findings: &mut Vec<Finding>) {
     let access = &topology.access;
-    if let Some(permission) = access.harmful_anonymous_permission() {
+    if let Some(permission) = access.harmful_anonymous_permission().filter(|_| access.auth.open_to.is_none()) {
         let name = serde_json::to_value(permission).unwrap_or_default();
         let message = format!("{name} is allowed without a password");
-        let hint = "remove it here, and add a user with this permission";
+        let hint = "remove it here, and add a user with this permission. If it is intended, set auth.openTo";
         findings.warning(Code::OpenAccess, "/auth/anonymous", message).hint(hint);
     }
-    if access.authenticates {
-        return;
-    }
-    let external = services(topology).filter(|(service, _)| service.spec.kind != ServiceType::ClusterIP);
-    let services =
-        external.map(|(service, path)| (format!("{path}/type"), format!("a Service of type {:?}", service.spec.kind)));
-    let routes = rendered_routes(topology)
-        .map(|(kind, setting)| (setting.trim_end_matches("/parentRefs").to_owned(), kind.to_owned()));
-    findings.extend(services.chain(routes).map(|(path, entrance)| open_entrance(path, &entrance)));
 }
 
-/// Returns the warning about a way from the outside into a cluster without users.
-pub fn open_entrance(path: String, entrance: &str) -> Finding {
-    let message = format!("{entrance} lets anyone who can reach it read and change all data");
-    Finding::warning(Code::OpenAccess, path, message).with_hint("set auth.users or auth.existingSecret")
+/// Only the NetworkPolicy keeps other namespaces out.
+pub(super) fn namespace_without_policy(topology: &Topology, findings: &mut Vec<Finding>) {
+    if topology.network_policy.is_none() && topology.access.forbids_entrances() {
+        let message = "without a password and a network policy, pods of all namespaces can read and change all data";
+        let hint = OPEN_TO_ALL.hint("set auth.generate to true, or keep the policy");
+        findings.warning(Code::OpenAccess, "/networkPolicy/enabled", message).hint(hint);
+    }
 }
 
 /// Finds Services that carry passwords out of the cluster without TLS.
@@ -138,8 +137,15 @@ pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Finding>) 
 pub(super) fn certificates(topology: &Topology, findings: &mut Vec<Finding>) {
     for side in topology.access.tls.sides() {
         let path = format!("/tls/{}", side.name);
+        if let Some(node) = topology.access.tls.node.as_ref().filter(|_| side.is_generated) {
+            generated_certificate(node, findings);
+            continue;
+        }
         if side.secret_name.is_none() && side.issuer.is_none() {
-            let hint = "set secretName, or set issuer to use cert-manager";
+            let hint = match side.name {
+                "node" => "set generate to true, set secretName, or set issuer to use cert-manager",
+                _ => "set secretName, or set issuer to use cert-manager",
+            };
             findings.error(Code::MissingKey, &path, "there is no certificate").hint(hint);
         } else if side.secret_name.is_some() && side.issuer.is_some() {
             let message = "issuer can't be combined with secretName";
@@ -154,6 +160,20 @@ pub(super) fn certificates(topology: &Topology, findings: &mut Vec<Finding>) {
             let message = "the common name can only be checked if certificates are required";
             findings.error(Code::UnusedValue, format!("{path}/commonName"), message).hint("set mutual to true");
         }
+    }
+}
+
+fn generated_certificate(node: &NodeTls, findings: &mut Vec<Finding>) {
+    let settings = [
+        ("secretName", node.secret_name.is_some()),
+        ("caSecretName", node.ca_secret_name.is_some()),
+        ("issuer", node.issuer.is_some()),
+        ("commonName", node.common_name.is_some()),
+        ("serverName", node.server_name.is_some()),
+    ];
+    for (setting, _) in settings.into_iter().filter(|(_, is_set)| *is_set) {
+        let message = format!("{setting} can't be combined with generate, whose certificate has its own CA and name");
+        findings.error(Code::Contradiction, format!("/tls/node/{setting}"), message).hint("keep one of them");
     }
 }
 

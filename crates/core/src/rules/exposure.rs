@@ -1,19 +1,54 @@
-//! Finds objects and patches of the user that open a cluster without users to the outside.
+//! Rules about the ways from outside of Kubernetes into the database.
 
 use serde_json::{Value, json};
 
-use super::access::open_entrance;
+use super::routes::rendered_routes;
 use super::services::services;
-use crate::diagnostic::Finding;
-use crate::topology::Topology;
+use crate::diagnostic::{Code, Finding, Report};
+use crate::entrance::{is_entrance, is_external};
+use crate::opt_outs::OPEN_TO_ALL;
+use crate::settings::ServiceType;
+use crate::topology::{Service, Topology};
 
-/// Kinds that lead to a Service from the outside, besides those with `Route` in their names: Contour's, Istio's, Emissary's and NGINX's.
-const ENTRANCES: [&str; 6] = ["Ingress", "HTTPProxy", "VirtualService", "Mapping", "VirtualServer", "TransportServer"];
-
-pub(super) fn without_users(topology: &Topology, findings: &mut Vec<Finding>) {
-    if topology.access.authenticates {
-        return;
+pub(super) fn without_password(topology: &Topology, findings: &mut Vec<Finding>) {
+    if topology.access.forbids_entrances() {
+        findings.extend(entrances(topology).into_iter().map(|(path, entrance)| open_entrance(path, &entrance)));
     }
+}
+
+/// With passwords, `openTo: namespace` still keeps out the clients that an entrance is for.
+pub(super) fn blocked(topology: &Topology, findings: &mut Vec<Finding>) {
+    let is_limited = topology.network_policy.as_ref().is_some_and(|policy| policy.is_for_namespace);
+    if is_limited
+        && !topology.access.is_open()
+        && let Some((_, entrance)) = entrances(topology).first()
+    {
+        let message = format!("the network policy admits only the namespace, so it blocks the clients of {entrance}");
+        let hint = "remove it, because the database has passwords. Or list the clients in networkPolicy.clients";
+        findings.warning(Code::BlockedPort, "/auth/openTo", message).hint(hint);
+    }
+}
+
+/// Returns the error about a way from the outside into a database without a password.
+pub fn open_entrance(path: String, entrance: &str) -> Finding {
+    let message = format!("{entrance} lets anyone who can reach it into the database, without a password");
+    Finding::error(Code::OpenAccess, path, message)
+        .with_hint(OPEN_TO_ALL.hint("require a password, as with auth.generate"))
+}
+
+/// Returns the setting and a description of each way in.
+fn entrances(topology: &Topology) -> Vec<(String, String)> {
+    let service = |(service, group): (&Service, &str)| match service.spec.kind {
+        ServiceType::ClusterIP if service.spec.external_ips.is_empty() => None,
+        ServiceType::ClusterIP => Some((format!("{group}/externalIPs"), "an external IP address".to_owned())),
+        kind => Some((format!("{group}/type"), format!("a Service of type {kind:?}"))),
+    };
+    let route = |(kind, setting): (&str, &str)| (setting.trim_end_matches("/parentRefs").to_owned(), kind.to_owned());
+    let routes = rendered_routes(topology).map(route);
+    services(topology).filter_map(service).chain(routes).chain(in_objects(topology)).collect()
+}
+
+fn in_objects(topology: &Topology) -> impl Iterator<Item = (String, String)> {
     let objects = topology.extra_objects.iter().enumerate().filter(|(_, object)| exposes_database(object, topology));
     let objects =
         objects.map(|(index, object)| (format!("/extraObjects/{index}"), object["kind"].as_str().unwrap_or_default()));
@@ -25,17 +60,8 @@ pub(super) fn without_users(topology: &Topology, findings: &mut Vec<Finding>) {
         let merged = patch.merge.iter().filter_map(|merge| merge.get("spec").cloned());
         patch.kind.as_str() == "Service" && operations.chain(merged).any(|spec| is_external(&spec))
     });
-    for (path, kind) in objects.chain(patches.map(|(index, _)| (format!("/patches/{index}"), "patch"))) {
-        findings.push(open_entrance(path, &format!("this {kind}")));
-    }
-}
-
-/// Whether an object lets clients outside of Kubernetes connect: an Ingress, a route or an external Service.
-pub fn is_entrance(object: &Value) -> bool {
-    match object["kind"].as_str().unwrap_or_default() {
-        "Service" => is_external(&object["spec"]),
-        kind => kind.contains("Route") || ENTRANCES.contains(&kind),
-    }
+    let all = objects.chain(patches.map(|(index, _)| (format!("/patches/{index}"), "patch")));
+    all.map(|(path, kind)| (path, format!("this {kind}")))
 }
 
 /// Whether an object lets clients outside of Kubernetes connect to the database.
@@ -61,10 +87,6 @@ pub fn exposes_database(object: &Value, topology: &Topology) -> bool {
     let keys: &[_] =
         if object["kind"] == "Ingress" || object["kind"] == "Route" { &["name"] } else { &["name", "host", "service"] };
     names_service(spec, keys, &names)
-}
-
-fn is_external(spec: &Value) -> bool {
-    ["LoadBalancer", "NodePort"].iter().any(|kind| spec["type"] == *kind) || !spec["externalIPs"][0].is_null()
 }
 
 /// Whether a field with one of some keys names one of some Services, also as `NAME.NAMESPACE` or `NAME:PORT`.

@@ -11,7 +11,7 @@ const PATH: &str = "/readyz";
 fn permission(topology: &Topology) -> &'static str {
     let access = &topology.access;
     match access.authenticates && !access.auth.anonymous.contains(&Permission::Ready) {
-        true if access.auth.existing_secret.is_some() => ", and allow `ready` to everyone in the Secret of users",
+        true if access.external_users.is_some() => ", and allow `ready` to everyone in the Secret of users",
         true => ", and add ready to auth.anonymous",
         false => "",
     }

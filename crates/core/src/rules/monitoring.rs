@@ -2,6 +2,7 @@
 
 use super::policy;
 use crate::diagnostic::{Code, Finding, Report};
+use crate::opt_outs::ANY_SCRAPER;
 use crate::settings::{Duration, Otlp};
 use crate::topology::Topology;
 
@@ -31,11 +32,11 @@ pub(super) fn exporter(topology: &Topology, findings: &mut Vec<Finding>) {
 /// The exporter sends its password to any address that a client names.
 pub(super) fn exposed_password(topology: &Topology, findings: &mut Vec<Finding>) {
     let is_restricted = topology.network_policy.as_ref().is_some_and(|policy| !policy.scrapers.is_empty());
-    if topology.monitoring.exporter.is_some() && topology.access.authenticates && !is_restricted {
-        let message =
-            "anyone who can reach the exporter can make it send the password of rqchart-probe to another address";
-        let hint = "list the pods that may scrape metrics";
-        findings.warning(Code::OpenAccess, "/metrics/exporter/scrapers", message).hint(hint);
+    let has_password = topology.monitoring.exporter.is_some() && topology.access.authenticates;
+    if has_password && !is_restricted && !topology.settings.metrics.exporter.allow_any_scraper {
+        let policy = if topology.network_policy.is_none() { ", and set networkPolicy.enabled to true" } else { "" };
+        let hint = ANY_SCRAPER.hint(&format!("{}{policy}", ANY_SCRAPER.remedy));
+        findings.error(Code::OpenAccess, "/metrics/exporter/scrapers", ANY_SCRAPER.risk).hint(hint);
     }
 }
 

@@ -1,7 +1,8 @@
 //! Rules about stores of rclone, and about encrypted backups.
 
 use crate::diagnostic::{Code, Finding, Report, closest, pointer};
-use crate::rclone::{Backend, SECRET_FOLDER};
+use crate::opt_outs::{ANY_HOST, PLAIN_UPLOADS};
+use crate::rclone::{Backend, HOST_KEY_OPTIONS};
 use crate::settings::{Remote, Text};
 use crate::topology::Topology;
 
@@ -121,14 +122,10 @@ fn unknown_type(kind: &str) -> Finding {
 /// A rule can't see the keys of the Secret, so only an option proves that the server's key is checked.
 pub(super) fn host_key(topology: &Topology, findings: &mut Vec<Finding>) {
     let Some(remote) = &topology.settings.backup.scheduled.remote else { return };
-    if remote.kind.as_str() == "sftp"
-        && !["known_hosts_file", "host_keys", "ssh"].iter().any(|it| has_option(remote, it))
-    {
-        let message = "without host keys, rclone sends the password and the backups to any server that answers";
-        let hint = format!(
-            "put the output of ssh-keyscan into the Secret's key known_hosts, and set known_hosts_file: {SECRET_FOLDER}/known_hosts"
-        );
-        findings.warning(Code::MissingKey, format!("{REMOTE}/options"), message).hint(hint);
+    let checks_host = HOST_KEY_OPTIONS.iter().any(|option| has_option(remote, option));
+    if remote.kind.as_str() == "sftp" && !checks_host && !remote.allow_any_host {
+        let hint = ANY_HOST.hint(ANY_HOST.remedy);
+        findings.error(Code::MissingKey, format!("{REMOTE}/options"), ANY_HOST.risk).hint(hint);
     }
 }
 
@@ -158,11 +155,8 @@ pub(super) fn encryption(topology: &Topology, findings: &mut Vec<Finding>) {
 
 /// rqlited can't encrypt its own uploads.
 pub(super) fn plain_uploads(topology: &Topology, findings: &mut Vec<Finding>) {
-    if let Some(setting) = topology.plain_upload() {
-        let message =
-            "backup.scheduled.encryption doesn't cover these uploads, so whoever can read their store has all rows";
-        let hint =
-            "remove backup.automatic and delete its upload, or let the store encrypt it and limit who can read it";
-        findings.warning(Code::OpenAccess, setting, message).hint(hint);
+    let is_allowed = topology.settings.backup.scheduled.encryption.as_ref().is_some_and(|it| it.allow_plain_uploads);
+    if let Some(setting) = topology.plain_upload().filter(|_| !is_allowed) {
+        findings.error(Code::OpenAccess, setting, PLAIN_UPLOADS.risk).hint(PLAIN_UPLOADS.hint(PLAIN_UPLOADS.remedy));
     }
 }

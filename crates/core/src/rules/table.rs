@@ -200,10 +200,14 @@ rules! {
         "The users and the passwords of the pods are incomplete, or contradict each other."
     access::hashed_passwords "hashed-password" [InvalidValue] advice
         "A password looks like a bcrypt hash, which rqlite takes literally."
-    access::open_access "anonymous-access" [OpenAccess]
-        "The database can be changed, or read from outside of the cluster, without a password."
-    exposure::without_users "exposed-without-users" [OpenAccess]
-        "An extra object or a patch opens a cluster without users to the outside."
+    access::anonymous "anonymous-access" [OpenAccess]
+        "The data can be read or changed without a password, although the database has users."
+    access::namespace_without_policy "open-without-policy" [OpenAccess]
+        "A database without a password has no NetworkPolicy, so all namespaces can reach it."
+    exposure::without_password "exposed-without-users" [OpenAccess]
+        "A Service, an Ingress, a route or a patch opens a database without a password to the outside."
+    exposure::blocked "entrance-blocked" [BlockedPort]
+        "`auth.openTo: namespace` keeps out the clients of a Service, an Ingress or a route."
     access::plain_passwords "service-passwords" [PlainPasswords]
         "A Service carries passwords out of the cluster without TLS."
     access::certificates "tls-certificates" [MissingKey, Contradiction, InvalidValue, OutOfRange, UnusedValue]

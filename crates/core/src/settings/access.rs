@@ -10,6 +10,9 @@ use super::{CommonName, DnsName, Duration, HostPattern, Ip, Kind, Password, User
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Auth {
+    /// Generates the Secret `<fullname>-users`, with random passwords for `app` (execute, query, status), `admin` (all) and the users of the pods. `rqchart apply` creates it once, and keeps it as long as the volumes. For other tools, `rqchart secrets` writes it.
+    #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "docs": "https://rqlite.io/docs/guides/security/" }))]
+    pub generate: bool,
     /// A Secret with all credentials, which `rqchart users` can make: `users.json` (rqlited's user file), `probe-password` and `member-password` (without colons). The file needs the users `rqchart-probe` (permissions ready, status) and `rqchart-member` (join, join-read-only, remove, cdc-hwm-update); with backup.scheduled also `rqchart-backup` (backup) and the key `backup-password`. rqlited reads the Secret only at start. After a change, `rqchart apply` restarts the pods; with other tools, change `revision`.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "flag": "-auth", "docs": "https://rqlite.io/docs/guides/security/" }))]
     pub existing_secret: Option<DnsName>,
@@ -28,6 +31,20 @@ pub struct Auth {
     /// What everyone may do without a password. It is only used with `users`.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "access", "effect": "roll" }))]
     pub anonymous: Vec<Permission>,
+    /// Says that the database may run without a password, and who gets in. networkPolicy.clients outranks it. With null, such a database admits only its namespace, and `rqchart apply` doesn't install it unasked.
+    #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "none", "also": ["no password", "insecure"] }))]
+    pub open_to: Option<OpenTo>,
+}
+
+/// Who can reach a database that asks for no password.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum OpenTo {
+    /// Only the pods of the release's namespace. This limit stays if you add users.
+    Namespace,
+    /// Pods of all namespaces, and whoever reaches an Ingress, a route, a load balancer or a node port.
+    All,
 }
 
 /// A user of the HTTP API.
@@ -103,6 +120,7 @@ pub(crate) struct TlsSide<'a> {
     pub(crate) secret_name: Option<&'a DnsName>,
     pub(crate) ca_secret_name: Option<&'a DnsName>,
     pub(crate) issuer: Option<&'a Issuer>,
+    pub(crate) is_generated: bool,
     pub(crate) mutual: bool,
     pub(crate) common_name: Option<&'a CommonName>,
 }
@@ -115,6 +133,7 @@ impl Tls {
             secret_name: client.secret_name.as_ref(),
             ca_secret_name: client.ca_secret_name.as_ref(),
             issuer: client.issuer.as_ref(),
+            is_generated: false,
             mutual: client.mutual,
             common_name: client.common_name.as_ref(),
         });
@@ -123,6 +142,7 @@ impl Tls {
             secret_name: node.secret_name.as_ref(),
             ca_secret_name: node.ca_secret_name.as_ref(),
             issuer: node.issuer.as_ref(),
+            is_generated: node.generate,
             mutual: node.mutual,
             common_name: node.common_name.as_ref(),
         });
@@ -153,10 +173,13 @@ pub struct ClientTls {
 }
 
 /// TLS between nodes.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct NodeTls {
+    /// Generates the Secret `<fullname>-node-cert`, with a CA and a certificate for this release alone. Both are valid for ten years. `rqchart apply` creates it once, and keeps it as long as the volumes. For other tools, `rqchart secrets` writes it.
+    #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll" }))]
+    pub generate: bool,
     /// A Secret with `tls.crt`, `tls.key` and, unless caSecretName is set, `ca.crt`. The certificate must be valid for the pods' names in the headless Service, or for serverName. null uses the certificate of `issuer`.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "flag": "-node-cert" }))]
     pub secret_name: Option<DnsName>,
@@ -166,15 +189,29 @@ pub struct NodeTls {
     /// Lets cert-manager create the certificate.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll" }))]
     pub issuer: Option<Issuer>,
-    /// Requires a certificate of this CA from every node that connects (mutual TLS). Without it, anyone who can reach the Raft port can talk to a node.
+    /// Requires a certificate of this CA from every node that connects (mutual TLS), so the certificate needs the usage clientAuth. With false, anyone who can reach the Raft port can download the database.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "access", "effect": "roll", "flag": "-node-verify-client" }))]
     pub mutual: bool,
-    /// The common name that the nodes' certificates must have.
+    /// The common name that the nodes' certificates must have. Set it if the CA also signs other certificates, such as those of clients.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "access", "effect": "roll", "flag": "-node-verify-common-name", "since": "10.2.0" }))]
     pub common_name: Option<CommonName>,
     /// A name that the certificates of all nodes have, instead of each pod's own name.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "access", "effect": "roll", "flag": "-node-verify-server-name", "since": "8.13.0" }))]
     pub server_name: Option<DnsName>,
+}
+
+impl Default for NodeTls {
+    fn default() -> Self {
+        Self {
+            generate: false,
+            secret_name: None,
+            ca_secret_name: None,
+            issuer: None,
+            mutual: true,
+            common_name: None,
+            server_name: None,
+        }
+    }
 }
 
 /// An issuer of cert-manager.

@@ -50,9 +50,12 @@ pub struct Exporter {
     /// CPU and memory of the exporter.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "monitoring", "effect": "roll" }))]
     pub resources: ExporterResources,
-    /// Who can reach the exporter. Empty means everyone. It fetches any URL that it is asked for and, with `auth`, sends it the password of `rqchart-probe`. So allow only Prometheus.
+    /// Who can reach the exporter. Empty means everyone. It fetches any URL that it is asked for and, with `auth`, sends it the password of `rqchart-probe`. So with `auth`, this is required: allow only Prometheus.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "monitoring", "effect": "none" }))]
     pub scrapers: Vec<NetworkPeer>,
+    /// Accepts an exporter with a password and without `scrapers`. Whoever can reach it can get the password of `rqchart-probe`.
+    #[schemars(extend("x-rqchart" = { "level": "expert", "group": "monitoring", "effect": "none" }))]
+    pub allow_any_scraper: bool,
     /// Adds the annotations `prometheus.io/…` to the pods, which many Prometheus setups without the operator use. They cover only the metrics of `/status`.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "monitoring", "effect": "roll" }))]
     pub scrape_annotations: bool,
@@ -66,6 +69,7 @@ impl Default for Exporter {
             port: Port::known::<7979>(),
             resources: ExporterResources::default(),
             scrapers: Vec::new(),
+            allow_any_scraper: false,
             scrape_annotations: false,
         }
     }

@@ -13,7 +13,7 @@ pub struct NetworkPolicy {
     /// Renders the NetworkPolicy. Without it, everyone who can reach a pod's Raft port can join the cluster.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "network", "effect": "none" }))]
     pub enabled: bool,
-    /// Who can reach rqlite's HTTP API, besides the pods themselves. Empty means everyone. List your ingress controller too. Traffic through a node port often comes from the node's address.
+    /// Who can reach rqlite's HTTP API, besides the pods themselves. Empty means everyone if the database has passwords, and otherwise those of auth.openTo. List your ingress controller too. Traffic through a node port often comes from the node's address.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "network", "effect": "none" }))]
     pub clients: Vec<NetworkPeer>,
     /// Extra rules for incoming traffic, such as to the ports of extraContainers or of a service mesh.

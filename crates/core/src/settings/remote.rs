@@ -22,6 +22,9 @@ pub struct Remote {
     /// A Secret whose keys are more options, such as `pass` or `key`. Write passwords as they are, not obscured. A key with a dot or a dash is only a file in /etc/rqlite-remote, for options such as `key_file`.
     #[serde(default)]
     pub secret_name: Option<DnsName>,
+    /// Accepts an SFTP store without host keys among the options. Unless the Secret has them, the job trusts any server that answers.
+    #[serde(default)]
+    pub allow_any_host: bool,
     /// The image with rclone, which uploads the backups.
     #[serde(default)]
     pub image: UploaderImage,
@@ -37,6 +40,9 @@ pub struct Encryption {
     /// The Secret's key with that line.
     #[serde(default = "default_key")]
     pub key: SecretKey,
+    /// Accepts the uploads of backup.automatic beside the encrypted backups. rqlited can't encrypt them.
+    #[serde(default)]
+    pub allow_plain_uploads: bool,
 }
 
 fn default_key() -> SecretKey {
@@ -47,13 +53,13 @@ impl Remote {
     /// Returns a store without options.
     pub fn new(kind: DnsLabel, path: impl Into<String>) -> Self {
         let (options, image) = (Annotations::new(), UploaderImage::default());
-        Self { kind, path: path.into(), options, secret_name: None, image }
+        Self { kind, path: path.into(), options, secret_name: None, allow_any_host: false, image }
     }
 }
 
 impl Encryption {
     /// Returns the encryption with the key `key` of a Secret.
     pub fn new(secret_name: DnsName) -> Self {
-        Self { secret_name, key: default_key() }
+        Self { secret_name, key: default_key(), allow_plain_uploads: false }
     }
 }

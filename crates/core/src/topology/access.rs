@@ -5,10 +5,11 @@ use serde_json::{Value, json};
 
 use super::certificates::{issued_secret, tls_mount};
 use super::container::secret_source;
+use super::generated::Generated;
 use super::metadata::checksum;
 use super::{Certificate, Member, Mount, Names, certificates};
 use crate::release::Release;
-use crate::settings::{Auth, Password, Permission, Text, Tls, User, Values};
+use crate::settings::{Auth, OpenTo, Password, Permission, Text, Tls, User, Values};
 
 /// The folder with the Secret of users. It is outside the scripts' folder, because that is a `ConfigMap` volume, in which
 /// nothing else can be mounted.
@@ -38,6 +39,12 @@ pub struct Access {
     pub is_mutual: bool,
     /// The Secret of users that is rendered; `None` if there are no users, or an existing Secret has them.
     pub users: Option<UsersSecret>,
+    /// The name of the Secret with the users, if it isn't rendered.
+    #[serde(skip)]
+    pub external_users: Option<String>,
+    /// The names of the Secrets that rqchart generates.
+    #[serde(skip)] // an annotation of the voters' StatefulSet
+    pub generated: Vec<String>,
     /// The Secrets that pods mount for users and certificates.
     #[serde(skip)] // templates get all mounts of a pod in one list
     pub mounts: Vec<Mount>,
@@ -76,28 +83,49 @@ impl Access {
         let (auth, tls) = (&values.auth, &values.tls);
         let users = UsersSecret::resolve(auth, names);
         let rendered_secret = users.as_ref().map(|users| users.name.as_str());
-        let users_secret = auth.existing_secret.as_ref().map(Text::as_str).or(rendered_secret);
+        let generated_users = auth.generate.then(|| Generated::Users.secret_name(&names.fullname));
+        let external_users = auth.existing_secret.as_ref().map(ToString::to_string).or(generated_users);
+        let users_secret = external_users.as_deref().or(rendered_secret);
+        let generated = Generated::ALL.into_iter().filter(|it| it.is_asked_for(values));
         Self {
             authenticates: users_secret.is_some(),
             https: tls.client.is_some(),
             is_mutual: tls.client.as_ref().is_some_and(|client| client.mutual),
             mounts: mounts(users_secret, tls, names),
             certificates: certificates::resolve(values, names, release, members),
+            generated: generated.map(|it| it.secret_name(&names.fullname)).collect(),
+            external_users,
             users,
             auth: auth.clone(),
             tls: tls.clone(),
         }
     }
 
-    /// Returns the names of Secrets that users must create themselves.
+    /// Returns the names of the Secrets that the manifests use, but don't contain.
     pub fn existing_secrets(&self) -> Vec<&str> {
         let tls = self.tls.sides().flat_map(|side| [side.secret_name, side.ca_secret_name]);
-        tls.chain([self.auth.existing_secret.as_ref()]).flatten().map(Text::as_str).collect()
+        let named = tls.chain([self.auth.existing_secret.as_ref()]).flatten().map(Text::as_str);
+        named.chain(self.generated.iter().map(String::as_str)).collect()
     }
 
     /// Whether clients may log in with a password. With `auth.anonymous` alone, only the pods do.
     pub(crate) fn has_passwords(&self) -> bool {
-        self.auth.existing_secret.is_some() || !self.auth.users.is_empty()
+        self.external_users.is_some() || !self.auth.users.is_empty()
+    }
+
+    /// Whether clients can read or change the data without a password, as far as the values show.
+    pub(crate) fn is_open(&self) -> bool {
+        !self.authenticates || self.harmful_anonymous_permission().is_some()
+    }
+
+    /// Whether only the release's namespace gets in, unless the values list the clients.
+    pub(crate) fn is_for_namespace(&self) -> bool {
+        self.auth.open_to.map_or(self.is_open(), |open_to| open_to == OpenTo::Namespace)
+    }
+
+    /// Whether a way in from outside of Kubernetes is an error.
+    pub fn forbids_entrances(&self) -> bool {
+        self.is_open() && self.auth.open_to != Some(OpenTo::All)
     }
 
     /// Whether the kubelet's HTTP probes can reach rqlited. They have no password and no client certificate.
@@ -136,7 +164,11 @@ fn mounts(users_secret: Option<&str>, tls: &Tls, names: &Names) -> Vec<Mount> {
     let users = users_secret.map(|secret| Mount::read_only("auth", USERS_PATH, secret_source(secret)));
     let certificates = tls.sides().map(|side| {
         let mount = tls_mount(&side);
-        let secret = side.secret_name.map_or_else(|| issued_secret(&side, names), ToString::to_string);
+        let secret = match side.secret_name {
+            Some(name) => name.to_string(),
+            None if side.is_generated => Generated::NodeCertificate.secret_name(&names.fullname),
+            None => issued_secret(&side, names),
+        };
         let source = match side.ca_secret_name {
             Some(ca_secret) => certificate_with_other_ca(&secret, ca_secret.as_str()),
             None => secret_source(&secret),

@@ -5,6 +5,7 @@ use std::fmt::Display;
 use super::access::{MEMBER_USER, USERS_PATH};
 use super::backup::Purpose;
 use super::certificates::tls_mount;
+use super::generated::NODE_SERVER_NAME;
 use super::{Access, Backup, Cdc, extensions, otlp};
 use crate::diagnostic::pointer;
 use crate::rqlited::{Flag, Version};
@@ -156,7 +157,8 @@ fn membership_flags(line: &mut CommandLine, membership: &Membership) {
 
 fn access_flags(line: &mut CommandLine, tls: &Tls, access: &Access) {
     if access.authenticates {
-        let setting = if access.users.is_some() { "/auth/users" } else { "/auth/existingSecret" };
+        let external = if access.auth.generate { "/auth/generate" } else { "/auth/existingSecret" };
+        let setting = if access.users.is_some() { "/auth/users" } else { external };
         line.flag(setting, "auth", Some(format!("{USERS_PATH}/users.json")));
         line.flag(setting, "join-as", Some(MEMBER_USER));
     }
@@ -173,8 +175,13 @@ fn access_flags(line: &mut CommandLine, tls: &Tls, access: &Access) {
         flag("mutual", "verify-client", side.mutual.then(|| "true".to_owned()));
         flag("commonName", "verify-common-name", side.common_name.map(ToString::to_string));
     }
-    let server_name = tls.node.as_ref().and_then(|node| node.server_name.as_ref());
-    line.flag("/tls/node/serverName", "node-verify-server-name", server_name);
+    match &tls.node {
+        Some(node) if node.generate => {
+            line.flag("/tls/node/generate", "node-verify-server-name", Some(NODE_SERVER_NAME))
+        }
+        Some(node) => line.flag("/tls/node/serverName", "node-verify-server-name", node.server_name.as_ref()),
+        None => {}
+    }
 }
 
 fn backup_flags(line: &mut CommandLine, backup: &Backup) {

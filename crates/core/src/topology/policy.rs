@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use super::Metadata;
-use crate::settings::{EgressRule, IngressRule, NetworkPeer, NetworkPort, Port, Protocol, Values};
+use super::{Access, Metadata};
+use crate::settings::{EgressRule, IngressRule, LabelSelector, NetworkPeer, NetworkPort, Port, Protocol, Values};
 
 /// The NetworkPolicy for all pods of the release.
 ///
@@ -15,6 +15,9 @@ use crate::settings::{EgressRule, IngressRule, NetworkPeer, NetworkPort, Port, P
 pub struct NetworkPolicy {
     /// Who may use the HTTP API, besides the release's own pods; an empty list allows everyone.
     pub clients: Vec<NetworkPeer>,
+    /// Whether `clients` is the release's namespace, because the values list no clients.
+    #[serde(skip)]
+    pub is_for_namespace: bool,
     /// The metrics exporter's port, if it is enabled.
     pub metrics_port: Option<i64>,
     /// Who may connect to the metrics exporter; an empty list allows everyone.
@@ -34,7 +37,7 @@ pub struct NetworkPolicy {
 
 impl NetworkPolicy {
     /// Returns `None` if the policy is disabled.
-    pub(super) fn resolve(values: &Values, metadata: &Metadata) -> Option<Self> {
+    pub(super) fn resolve(values: &Values, metadata: &Metadata, access: &Access) -> Option<Self> {
         let policy = &values.network_policy;
         let egress = &policy.egress;
         let exporter = &values.metrics.exporter;
@@ -42,8 +45,11 @@ impl NetworkPolicy {
             let port = move |port: &Port| NetworkPort { protocol, port: Some(*port), end_port: None };
             egress.dns_ports.iter().map(port)
         };
+        let is_for_namespace = policy.clients.is_empty() && access.is_for_namespace();
+        let namespace = NetworkPeer { pod_selector: Some(LabelSelector::default()), ..NetworkPeer::default() };
         policy.enabled.then(|| Self {
-            clients: policy.clients.clone(),
+            clients: if is_for_namespace { vec![namespace] } else { policy.clients.clone() },
+            is_for_namespace,
             metrics_port: exporter.enabled.then(|| exporter.port.get()),
             scrapers: exporter.scrapers.clone(),
             ingress: policy.ingress.clone(),

@@ -15,6 +15,7 @@ mod given_up_restore;
 mod interruption;
 mod leftovers;
 mod lingering_fields;
+mod policy;
 mod preflight;
 mod removed_fields;
 mod resume;
@@ -150,6 +151,7 @@ impl Cluster {
             // First, because the job can run as soon as it is installed, also if this is interrupted.
             Box::pin(self.protect_backups(&desired.release, copy)).await?;
         }
+        self.create_secrets(&change.new_secrets).boxed().await?;
         if options.take_over {
             let guard = Guard::with(&self.api, found.ownership.clone());
             // The marks of the database show which other objects have the same owner, so they go last.

@@ -8,6 +8,7 @@ use k8s_openapi::api::batch::v1::CronJob;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
 use kube::api::DeleteParams;
 use rqchart::Manifest;
+use rqchart::internal::generated_secrets::GENERATED_FOR;
 use rqchart::internal::ownership::Standing;
 use rqchart::internal::parts::{Hook, ObjectRole, Roles, has_hook_annotation};
 use rqchart::internal::plan::inventory::{application_selector, is_claim_of, named_by_scripts};
@@ -32,7 +33,7 @@ pub struct Deletion {
     pub deleted: Vec<String>,
     /// Whether the database is stored in the pods, so that it is deleted whichever claims stay.
     pub is_ephemeral: bool,
-    /// The objects that stay: claims and volumes, Secrets that are hooks, and those that others need or that contain objects of others.
+    /// The objects that stay: claims and volumes with their generated Secrets, Secrets that are hooks, and those that others need or that contain objects of others.
     pub kept: Vec<String>,
     /// A sentence for the objects that stay because somebody else owns or uses them.
     pub shared: Vec<String>,
@@ -204,12 +205,31 @@ impl Cluster {
                 }
             }
         }
+        // The data on the volumes needs its users, so their Secrets go last.
+        let keeps_data = kept.iter().any(is_volume);
+        for secret in Box::pin(self.generated_secrets(release, &found)).await? {
+            match found.ownership.judge(&secret) {
+                _ if keeps_data => kept.push(secret),
+                Standing::Own => deleted.push(secret),
+                standing => {
+                    of_others.push((secret.clone(), standing));
+                    kept.push(secret);
+                }
+            }
+        }
         let unsure = Standing::Foreign(
             "it has only some of the release's labels. If it is the release's, delete it yourself".to_owned(),
         );
         of_others.extend(found.similar.iter().map(|object| (object.clone(), unsure.clone())));
         let shared = [found.explain_staying(&of_others), found.explain_only_labelled(&self.commands(release))].concat();
         Ok(SortedObjects { deleted, kept, revisions, shared, found, hooks })
+    }
+
+    /// Returns the Secrets that were generated for a release, unless a controller writes them now.
+    async fn generated_secrets(&self, release: &str, found: &Inventory) -> Result<Vec<Manifest>> {
+        let labelled = self.api.list::<Secret>(&format!("{GENERATED_FOR}={release}")).await?;
+        let is_free = |secret: &Manifest| found.find(secret).is_none() && secret.owner_references().len() == 0;
+        Ok(labelled.into_iter().filter(is_free).collect())
     }
 
     /// Annotates those of a release's objects with their owner whose labels don't show it, if the user may.

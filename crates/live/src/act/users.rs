@@ -1,4 +1,4 @@
-//! Edits some users in the Secret of `auth.existingSecret`, and keeps the others.
+//! Edits some users in the Secret of `auth.generate` or `auth.existingSecret`, and keeps the others.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ use serde_json::{Map, Value, json};
 
 use crate::connect::commands::Commands;
 use crate::connect::release::Release;
-use crate::connect::rqlite::{Mounted, parse_users};
+use crate::connect::rqlite::{Mounted, UserEntry};
 use crate::error::{Error, Result, permitted};
 use crate::observe::owner::Owner;
 use crate::options::Login;
@@ -77,8 +77,9 @@ impl Release {
         let set = self.api.require::<StatefulSet>(&self.voters().name).await?;
         let files = Mounted::new(set.as_set().template(), &self.voters().container);
         let (name, key) = files.source("auth").ok_or_else(|| {
-            Error::refused(format!("{} has no users", self.name()))
-                .and("Make a Secret with rqchart users, and name it in auth.existingSecret")
+            Error::refused(format!("{} has no users", self.name())).and(
+                "Set auth.generate to true, or make a Secret with rqchart users and name it in auth.existingSecret",
+            )
         })?;
         let secret = self.api.get::<Secret>(name).await?;
         let secret = secret.ok_or_else(|| Error::refused(format!("the Secret {name} doesn't exist")))?;
@@ -238,13 +239,18 @@ fn check_writer(secret: &Manifest) -> Result<()> {
 fn read_accounts(file: &[u8]) -> Result<Vec<Account>> {
     let is_known = |key: &String| ["username", "password", "perms"].contains(&key.as_str());
     let entries: Option<Vec<Map<String, Value>>> = serde_json::from_slice(file).ok();
-    if entries.is_some_and(|entries| entries.iter().flat_map(Map::keys).all(is_known)) {
-        return parse_users(file);
+    if !entries.is_some_and(|entries| entries.iter().flat_map(Map::keys).all(is_known)) {
+        return Err(Error::refused(
+            "users.json must be a list of users with only the keys username, password and perms",
+        ));
     }
-    Err(Error::refused("users.json must be a list of users with only the keys username, password and perms"))
+    let account = |(index, entry): (usize, UserEntry)| {
+        let problem = format!("user {} of users.json has no username or no password: add it in the Secret", index + 1);
+        entry.account().ok_or_else(|| Error::refused(problem))
+    };
+    UserEntry::parse_all(file)?.into_iter().enumerate().map(account).collect()
 }
 
-/// Each entry gets all keys, or rqlited would take the missing ones from the entry before.
 fn write_accounts(accounts: &[Account]) -> String {
     let entry =
         |(login, perms): &Account| json!({ "username": login.name, "password": login.password, "perms": perms });
@@ -325,9 +331,9 @@ mod tests {
     use super::*;
     use crate::connect::kubernetes::manifest;
 
-    /// `web` has the password and the permissions of the entry before.
+    /// `web` has no permissions.
     const FILE: &[u8] = br#"[{"username": "rqchart-probe", "password": "p", "perms": ["status"]},
-        {"username": "app", "password": "a", "perms": ["query"]}, {"username": "web"}]"#;
+        {"username": "app", "password": "a", "perms": ["query"]}, {"username": "web", "password": "a"}]"#;
 
     fn name(text: &str) -> Username {
         Username::new(text).unwrap()
@@ -343,7 +349,7 @@ mod tests {
         let edits = [UserEdit::Remove(name("app")), UserEdit::Grant(name("backup"), vec![Permission::All], password())];
         let after = edit(&before, &edits, &Pods::default()).unwrap();
         assert_eq!(describe(&before, &after), ["backup is added, with the permissions all", "app is removed"]);
-        assert!(write_accounts(&after).contains(r#"{"username":"web","password":"a","perms":["query"]}"#));
+        assert!(write_accounts(&after).contains(r#"{"username":"web","password":"a","perms":[]}"#));
         let secret = manifest(json!({ "data": { "backup-password": "", "user.app.password": "" } }));
         let data = Value::from(keys_for_clients(&secret, &after, None));
         let expected = json!({
@@ -375,6 +381,7 @@ mod tests {
         let error = edit(&read_accounts(FILE).unwrap(), &edits, &Pods::default()).unwrap_err().to_string();
         assert!(error.contains("belongs to the pods") && error.contains("there is no user ap"), "{error}");
         assert!(read_accounts(br#"[{"Username": "app", "Password": "a"}]"#).is_err());
+        assert!(read_accounts(br#"[{"username": "app", "perms": ["all"]}]"#).is_err());
         let sealed = manifest(json!({ "metadata": { "ownerReferences": [{ "kind": "SealedSecret" }] } }));
         assert!(check_writer(&sealed).unwrap_err().to_string().starts_with("its SealedSecret would undo"));
     }

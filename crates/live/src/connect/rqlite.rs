@@ -19,7 +19,7 @@ use tokio::time::{Instant, timeout};
 use crate::connect::kubernetes::{Api, Tunnel};
 use crate::error::{Cause, Error, Result};
 
-pub(crate) use access::{Access, Mounted, parse_users};
+pub(crate) use access::{Access, Mounted, UserEntry, parse_users};
 pub(crate) use download::Download;
 pub(crate) use http::{Connection, IdleConnection};
 pub(crate) use link::{Encoding, Link};

@@ -1,7 +1,9 @@
 //! Decides whether pods can work with their certificates. The preflight checks and `status` both ask this.
 
 use k8s_openapi::jiff::Timestamp;
+use rqchart_core::internal::NODE_SERVER_NAME;
 use rqchart_core::internal::manual::MANUAL;
+use rqchart_core::internal::opt_outs::ONE_WAY_NODE_TLS;
 use rqchart_core::internal::plan::quoted;
 
 use crate::connect::commands::Commands;
@@ -26,6 +28,8 @@ pub(crate) enum FlawKind {
     Name,
     /// It has the pod's name only for another domain.
     Domain,
+    /// Its usages leave out clientAuth, although the pods ask each other for it.
+    NotForClients,
     /// rqlited will probably refuse it, but only the pods can show that.
     Other,
 }
@@ -45,6 +49,17 @@ pub(crate) fn flaws(tls: &PodTls, domain: Option<&str>, now: Timestamp, commands
     let empty = [chain, ca].into_iter().filter(|file| file.bundle.is_empty());
     flaws.extend(empty.map(|file| flaw(FlawKind::Other, file, "has no certificate in the PEM format".to_owned())));
     let Some(leaf) = chain.bundle.leaf() else { return flaws };
+    if tls.is_mutual && !leaf.has_usage(CLIENT_AUTH) {
+        let text = "lacks the usage clientAuth, which the pods need for mutual TLS".to_owned();
+        let mut flaw = flaw(FlawKind::NotForClients, chain, text);
+        if tls.side == Side::Node {
+            flaw.next.push_str(&format!(
+                "\n  Or ask for no certificate, with this in the values: {}",
+                ONE_WAY_NODE_TLS.line()
+            ));
+        }
+        flaws.push(flaw);
+    }
     let is_checked = tls.checks_servers || tls.is_mutual;
     let is_foreign = !ca.bundle.is_empty() && chain.bundle.anchors(&ca.bundle).is_some_and(|it| it.is_empty());
     let other_name = tls.common_name.as_ref().filter(|name| leaf.common_name().as_ref() != Some(*name));
@@ -52,8 +67,6 @@ pub(crate) fn flaws(tls: &PodTls, domain: Option<&str>, now: Timestamp, commands
         (is_checked && is_foreign).then(|| format!("isn't signed by a CA in {ca}. Its issuer is {}", leaf.issuer())),
         (is_checked && leaf.begins() > now).then(|| format!("isn't valid before {}", day(leaf.begins()))),
         (tls.checks_servers && !leaf.has_usage(SERVER_AUTH)).then(|| "lacks the usage serverAuth".to_owned()),
-        (tls.is_mutual && !leaf.has_usage(CLIENT_AUTH))
-            .then(|| "lacks the usage clientAuth, which the pods need for mutual TLS".to_owned()),
         other_name.map(|name| format!("lacks the common name {name}, which commonName demands")),
         tls.has_other_key.then(|| "doesn't belong to the private key beside it".to_owned()),
     ];
@@ -67,6 +80,9 @@ pub(crate) fn day(time: Timestamp) -> String {
 
 /// Returns how to replace one of a pod's files.
 pub(crate) fn advice(tls: &PodTls, file: &PemFile, commands: &Commands) -> String {
+    if tls.server_name.as_deref() == Some(NODE_SERVER_NAME) {
+        return format!("renew the generated certificate: {MANUAL}/certificates.md#renew-the-generated-certificate");
+    }
     if file.key != tls.chain.key {
         return format!("replace the CA: {MANUAL}/certificates.md#replace-the-ca");
     }

@@ -17,10 +17,12 @@ pub(crate) mod ids;
 pub(crate) mod intent;
 mod kept_sizes;
 pub(crate) mod more_memory;
+mod new_secrets;
 mod obstacle;
 mod options;
 pub(crate) mod others;
 mod outdated_pods;
+mod passwords;
 mod planner;
 mod prerendered;
 mod put_back;
@@ -99,8 +101,14 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
 
     let paused = application::others::check(&request, &plan, &mut warnings);
 
-    let mut change = Change { leftovers, kind, application, ..Change::new(plan, desired, options, facts) };
+    let no_password = passwords::check_install(&request);
+    let incomplete_users = passwords::check_users(&request, kind, &mut warnings);
+    let (new_secrets, lost_secrets) =
+        if kind.leaves_database() { Default::default() } else { new_secrets::decide(&facts) };
+
+    let mut change = Change { leftovers, kind, application, new_secrets, ..Change::new(plan, desired, options, facts) };
     change.warnings.extend(warnings);
+    change.refuse(no_password.into_iter().chain(incomplete_users).chain(lost_secrets));
     change.refuse(paused);
     change.refuse(dropped_chart.err());
     change.refuse(dropped_manifests);
@@ -144,8 +152,9 @@ fn add_refusals(change: &mut Change, unloaded: Option<Obstacle>, first_backup: R
         .last()
         .is_some_and(|it| matches!(it.status, RevisionStatus::Failed | RevisionStatus::Unfinished));
     let mut obstacles = obstacle::find(&change.plan, !change.kind.works_during_outage() && !follows_failure);
-    // Going back restores the value that this version has worked with.
-    obstacles.retain(|it| !(change.desired.intent.is_rollback() && it.id == ConsequenceKind::GeneratedSecret.name()));
+    // Going back restores the value and the clients that this version has worked with.
+    let restored = [ConsequenceKind::GeneratedSecret, ConsequenceKind::LockedOut].map(ConsequenceKind::name);
+    obstacles.retain(|it| !(change.desired.intent.is_rollback() && restored.contains(&it.id)));
     obstacles.extend(unloaded.into_iter().chain(first_backup.clone().err()));
     change.first_backup = first_backup.unwrap_or_default();
     let new_cluster = change.first_backup.as_ref().filter(|_| change.is_install());

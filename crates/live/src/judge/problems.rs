@@ -1,5 +1,6 @@
 //! Decides what is wrong with a release, and what to do next.
 
+pub(crate) mod access;
 pub(crate) mod application;
 mod backups;
 mod capacity;
@@ -142,6 +143,8 @@ pub enum ProblemKind {
     CannotCatchUp,
     LoginRefused,
     HelmRecordLeft,
+    UnsafeSetting,
+    IncompleteUser,
 }
 
 impl Problem {

@@ -149,6 +149,7 @@ pub(crate) fn decide(facts: StatusFacts) -> Result<Status> {
     let without_login = logins::describe(&current.seen);
     let current = current.reached().map_err(|error| without_login.iter().fold(error, |error, fact| error.and(fact)))?;
     let mut unknown = current.unread;
+    let of_access = problems::access::find(&objects, &facts.history);
     unknown.extend(objects.unread.into_iter().map(|error| ("some objects", error)));
     let mut backups = backups.map_err(|error| unknown.push(("the scheduled backups", error))).ok();
     let tls = tls.map_err(|error| unknown.push(("the certificates", error))).unwrap_or_default();
@@ -174,6 +175,7 @@ pub(crate) fn decide(facts: StatusFacts) -> Result<Status> {
     problems.extend(facts.helm_records.iter().map(|record| {
         Problem::warning(ProblemKind::HelmRecordLeft, record.risk(), record.delete_command(&seen.commands))
     }));
+    problems.extend(of_access);
     let workloads = facts.workloads;
     if !seen.is_paused() {
         problems.extend(problems::workloads::find(&seen.commands, &workloads.seen));

@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::{Api, is_readers, manifest, reference, runs_rqlite};
+use crate::connect::rqlite::UserEntry;
 use crate::error::Error;
 use crate::observe::inventory::is_same;
 use crate::observe::owner::Owner;
@@ -72,6 +73,11 @@ impl ReleaseObjects {
         foreign_address(api, users, &self.live).await
     }
 
+    /// Returns the entries of the users' Secret, if it can be read.
+    pub(crate) fn users(&self) -> Option<UsersFile> {
+        UsersFile::read(self.find(&stub("Secret", users_secret(&self.live)?))?)
+    }
+
     fn references(&self) -> Vec<Manifest> {
         let named = self.live.iter().flat_map(named_by_scripts).map(|(kind, name)| stub(kind, &name));
         // A revision knows better, because a patch can remove an object.
@@ -107,6 +113,21 @@ impl Cluster {
     /// Returns a user of a release who may send a query, if its Secret can be read.
     pub(crate) async fn query_user(&self, objects: &[Manifest]) -> Option<String> {
         connect::query_user(&self.api.get::<Secret>(users_secret(objects)?).await.ok()??)
+    }
+}
+
+/// The `users.json` of a Secret.
+pub(crate) struct UsersFile {
+    pub(crate) secret: String,
+    pub(crate) entries: Vec<UserEntry>,
+}
+
+impl UsersFile {
+    /// Takes a live Secret or a rendered one.
+    pub(crate) fn read(secret: &Manifest) -> Option<Self> {
+        let rendered = secret.object["stringData"]["users.json"].as_str().map(|text| text.as_bytes().to_vec());
+        let entries = UserEntry::parse_all(&rendered.or_else(|| secret.data_entry("users.json"))?).ok()?;
+        Some(Self { secret: secret.name.clone(), entries })
     }
 }
 

@@ -9,6 +9,7 @@ use rqchart_core::topology::Topology;
 use rqchart_yaml::writer;
 
 use crate::Document;
+use crate::generated_secrets;
 use crate::values;
 
 /// The longest release name that Helm accepts.
@@ -29,7 +30,7 @@ pub fn chart_files(topology: &Topology, documents: &[Document], chart: &ChartInf
     let mut files = vec![
         ("Chart.yaml".to_owned(), description(topology, chart)),
         (".helmignore".to_owned(), IGNORED.to_owned()),
-        ("templates/NOTES.txt".to_owned(), notes(topology)),
+        ("templates/NOTES.txt".to_owned(), notes(topology, documents)),
         ("templates/check-release.yaml".to_owned(), release_check(topology)),
     ];
     let mut manifests: Vec<(String, String)> = Vec::new();
@@ -106,7 +107,7 @@ fn release_check(topology: &Topology) -> String {
 }
 
 /// Returns what Helm prints after an installation.
-fn notes(topology: &Topology) -> String {
+fn notes(topology: &Topology, documents: &[Document]) -> String {
     let Topology { release, namespace, .. } = topology;
     let access = &topology.access;
     let scheme = if access.https { "https" } else { "http" };
@@ -131,6 +132,11 @@ fn notes(topology: &Topology) -> String {
     } else {
         "\nThere are no users: everyone who can reach the cluster can read and write everything.\n"
     });
+    if let Some(command) = generated_secrets::create_command(&generated_secrets::in_documents(topology, documents)) {
+        text.push_str(&format!(
+            "\nThe pods wait for their generated Secrets. Unless those exist, run this once:\n\n  {command}\n"
+        ));
+    }
     text
 }
 

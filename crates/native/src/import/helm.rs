@@ -69,6 +69,7 @@ fn convert_values<'a>(merged: &'a Merged<'_>, release: Option<&str>) -> Result<I
     if findings.is_empty() {
         (draft.losses, draft.namespace) = (old.losses.clone(), old.namespace.clone());
         keys::convert(&mut draft, |_| true);
+        access::keep_risks(&mut draft);
         keys::leave_out_unread(&mut draft, Harm::Little, "it belongs to a feature that is off or left out");
         findings = invalid_settings(&draft);
     }

@@ -5,6 +5,7 @@
 mod application;
 pub(super) mod cluster;
 mod effects;
+mod external_secrets;
 pub(super) mod generated_secrets;
 mod hazards;
 mod left_claims;
@@ -54,6 +55,7 @@ pub(super) fn run(mut changes: Changes<'_>) -> Judgement<'_> {
     let generated = generated_secrets::concerns(&changes);
     concerns.extend(application::concerns(&changes, &generated));
     concerns.extend(generated);
+    concerns.extend(external_secrets::concerns(&changes));
     concerns.extend(pruning::concerns(&changes));
     concerns.extend(changes.only_labelled.iter().map(|object| (*object, stays(object))));
     releases::split(changes, concerns)

@@ -48,12 +48,14 @@ pub(super) fn findings(
         checker.check_namespace(manifest, &topology.namespace);
         checker.check_manifest(manifest);
     }
+    for manifest in manifests.iter().filter(|it| !it.is_from_built_in_template()) {
+        checker.check_exposure(manifest, topology);
+    }
     // Pipelines that have pinned their values must keep working with `template --strict`.
     if operation == Operation::Lint {
         for manifest in manifests.iter().filter(|it| !it.is_from_built_in_template()) {
             checker.check_environment(manifest);
             checker.check_extra_fields(manifest);
-            checker.check_exposure(manifest, topology);
         }
         for manifest in manifests.iter().filter(|it| it.is_from_built_in_template() && !it.path.is_empty()) {
             checker.check_patched_fields(manifest);

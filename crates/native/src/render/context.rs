@@ -119,7 +119,7 @@ struct Certificate<'a> {
 /// Builds the context for the templates of a chart.
 pub fn build<'a>(topology: &'a Topology, chart: &'a Chart) -> Context<'a> {
     let metadata = MetadataBuilder::new(topology);
-    let sets: Vec<_> = topology.sets().map(|set| StatefulSet::new(set, topology.paused, &metadata)).collect();
+    let sets: Vec<_> = topology.sets().map(|set| StatefulSet::new(set, topology, &metadata)).collect();
     // In the order of the sets: the voters' Service, then the readers'.
     let clients = [&topology.services.client, &topology.services.readers].into_iter().zip(topology.sets());
     Context {
@@ -267,6 +267,7 @@ mod tests {
             "snapshots.sh",
             "space.sh",
             "start.sh",
+            "users.sh",
         ];
         let both = json!({ "membership": { "prune": true }, "backup": { "scheduled": { "schedule": "@daily" } } });
         assert_eq!(script_names(&context(&both)), names);

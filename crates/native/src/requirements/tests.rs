@@ -6,7 +6,9 @@ use crate::{Chart, Renderer, objects};
 
 fn found(values: &Value) -> Vec<(String, String, String, Vec<String>)> {
     let release = Release::new("rqdb", "db", Chart::embedded().info().clone(), KubeVersion::DEFAULT).unwrap();
-    let rendering = Renderer::new(Chart::embedded()).unwrap().run(crate::Operation::Render, values, &release).unwrap();
+    let mut values = values.clone();
+    values["auth"]["openTo"] = "all".into();
+    let rendering = Renderer::new(Chart::embedded()).unwrap().run(crate::Operation::Render, &values, &release).unwrap();
     let manifests = objects::parse(&rendering.documents).unwrap();
     assert!(!manifests.is_empty(), "{:?}", rendering.findings);
     let found = find(&manifests).into_iter().filter(|one| one.kind != "Namespace");
@@ -61,6 +63,7 @@ fn commands_take_secrets_from_files_or_the_terminal_and_never_as_arguments() {
         purpose: String::new(),
         keys: keys.iter().map(|key| (*key).to_owned()).collect(),
         command: None,
+        is_generated: false,
     };
     let command = |kind, keys: &[&str]| requirement(kind, keys).create_command(Some("db"));
     assert_eq!(command("Namespace", &[]).unwrap(), "kubectl create namespace a");
@@ -108,6 +111,8 @@ fn what_others_create_is_not_asked_of_the_user() {
 }
 
 fn needed(values: &str) -> Vec<Requirement> {
+    let mut values = crate::values::file("", values.as_bytes()).into_values();
+    rqchart_core::internal::opt_outs::add_all(&mut values, &[]);
     let mut found = find(&crate::render(values, &crate::Target::new("rqdb", "default")).unwrap().objects());
     found.sort_by(|one, other| one.name.cmp(&other.name));
     found

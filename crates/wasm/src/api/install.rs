@@ -163,7 +163,7 @@ impl UsersRequest {
             return Err("the application's user needs another name than admin");
         }
         Ok(vec![
-            user(&self.username, &self.password, &[Permission::Execute, Permission::Query, Permission::Status])?,
+            user(&self.username, &self.password, &users::APPLICATION_PERMISSIONS)?,
             user("admin", admin_password, &[Permission::All])?,
         ])
     }

@@ -1,10 +1,10 @@
 //! Compares the values of a run with those of the last revision, and warns of those that it would drop by accident.
 
-use rqchart::internal::chart::examples;
+use rqchart::internal::chart::presets;
 use rqchart::values;
 use rqchart_live::internal::{Presets, RevisionExt as _};
 use rqchart_live::{Cluster, RevisionStatus};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::input::sources::example;
 use crate::report;
@@ -70,10 +70,13 @@ impl StoredValues {
     fn dropped_presets(&self, dropped: &[String]) -> Vec<(&str, Vec<String>)> {
         let names: Vec<_> = match &self.presets {
             Presets::Known(names) => names.iter().map(String::as_str).collect(),
-            Presets::Unknown => examples().map(|(name, _)| name).collect(),
+            Presets::Unknown => presets().map(|(name, _)| name).collect(),
         };
         let preset = |name| {
-            let values = values::file("", example(name).ok()?.as_bytes()).into_values();
+            let mut values = values::file("", example(name).ok()?.as_bytes()).into_values();
+            // The plan says who is locked out without it, and an older revision has another value.
+            values.get_mut("auth").and_then(Value::as_object_mut).and_then(|auth| auth.shift_remove("openTo"));
+            values.as_object_mut()?.retain(|key, value| key != "auth" || *value != json!({}));
             let keys = dropped_keys(&values, &Value::Null, "");
             let count = keys.iter().filter(|key| dropped.contains(key)).count();
             // Without a record, it may be a file with the same values, of which somebody has deleted a line.
@@ -102,8 +105,6 @@ fn dropped_keys(old: &Value, new: &Value, prefix: &str) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
 
     #[test]
@@ -115,14 +116,14 @@ mod tests {
 
     #[test]
     fn a_file_is_warned_only_of_the_values_of_a_preset() {
-        let mut stored = values::file("", example("production").unwrap().as_bytes()).into_values();
+        let mut stored = values::file("", example("three-nodes").unwrap().as_bytes()).into_values();
         let mut without_line = stored.clone();
         without_line.as_object_mut().unwrap().remove("formation");
         stored["revision"] = "a".into();
-        let all = "formation, antiAffinity.host, nodeSelector.kubernetes.io/os. They come from --preset production.";
+        let all = "formation, antiAffinity.host, nodeSelector.kubernetes.io/os. They come from --preset three-nodes.";
         for (presets, new, expected) in [
-            (Presets::Known(vec!["production".to_owned()]), &json!({ "replicas": 5 }), Some(all)),
-            (Presets::Known(vec!["production".to_owned()]), &without_line, Some(": formation. They come from")),
+            (Presets::Known(vec!["three-nodes".to_owned()]), &json!({ "replicas": 5 }), Some(all)),
+            (Presets::Known(vec!["three-nodes".to_owned()]), &without_line, Some(": formation. They come from")),
             (Presets::Known(Vec::new()), &json!({ "replicas": 5 }), None),
             (Presets::Unknown, &json!({ "replicas": 5 }), Some(all)),
             (Presets::Unknown, &without_line, None),

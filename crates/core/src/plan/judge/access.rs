@@ -2,6 +2,8 @@
 
 use serde_json::{Map, json};
 
+use crate::manual::MANUAL;
+use crate::opt_outs::ONE_WAY_NODE_TLS;
 use crate::plan::ObjectChangeExt as _;
 use crate::plan::draft::{Draft, Method, Phase};
 use crate::plan::model::action::{Action, Condition};
@@ -13,19 +15,43 @@ use crate::plan::model::state::{Set, State};
 /// TLS between nodes.
 pub(super) fn node_tls(draft: &mut Draft<'_>) {
     let Some((old, new)) = same_voters(draft) else { return };
-    if old.nodes == new.nodes || restarts_one_node(draft) || draft.makes_new_cluster() {
+    if old.nodes == new.nodes || draft.makes_new_cluster() {
         return;
     }
-    let change = match (old.nodes.tls, new.nodes.tls) {
-        (false, true) => "nodes use TLS between each other, and can't talk to nodes without it",
-        (true, false) => "nodes no longer use TLS between each other, and can't talk to nodes that still do",
-        (true, true) | (false, false) => {
-            "nodes check each other's certificates differently, and may refuse nodes with the old configuration"
-        }
+    if old.nodes.tls == new.nodes.tls {
+        return mutual_node_tls(draft, old, new);
+    }
+    if restarts_one_node(draft) {
+        return;
+    }
+    let change = if new.nodes.tls {
+        "nodes use TLS between each other, and can't talk to nodes without it"
+    } else {
+        "nodes no longer use TLS between each other, and can't talk to nodes that still do"
     };
     let message = format!("{change}. In a rolling update, the first pod would never become Ready");
     draft.add_for_set(ConsequenceKind::NodeTlsChange, old, message);
     draft.require(Method::StopPods);
+}
+
+/// rqlited always presents its certificate, so nodes that ask for one can talk to nodes that don't.
+fn mutual_node_tls(draft: &mut Draft<'_>, old: &Set, new: &Set) {
+    if !new.nodes.mutual {
+        return;
+    }
+    let message = format!(
+        "the Raft port begins to ask for a certificate. If the nodes' certificate lacks the usage clientAuth, the first pod that \
+         restarts locks the others out, and the update stops there. To ask for none, add this to the values: {}",
+        ONE_WAY_NODE_TLS.line()
+    );
+    draft.add_for_set(ConsequenceKind::MutualNodeTls, old, message);
+    // `rqchart apply` reads the certificate itself.
+    if !draft.context.is_direct {
+        let text = format!(
+            "Make sure that the certificate of tls.node has the usage clientAuth: {MANUAL}/certificates.md#mutual-tls-between-nodes"
+        );
+        draft.confirm(Phase::Guard, &text);
+    }
 }
 
 /// Certificates of another CA.

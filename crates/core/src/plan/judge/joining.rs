@@ -5,7 +5,7 @@ use crate::plan::model::consequence::ConsequenceKind;
 use crate::plan::model::state::Set;
 
 /// Why a pod with the new configuration can't join nodes with the old one; `None` if it can. TLS between nodes isn't checked,
-/// because all pods stop when it changes.
+/// because all pods stop when it is turned on or off.
 pub(crate) fn join_problem(draft: &Draft<'_>, old: &Set, new: &Set) -> Option<(ConsequenceKind, String)> {
     if draft.actual.is_ever_stopped() {
         None // no pod has the old configuration when the new ones start

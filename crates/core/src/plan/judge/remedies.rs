@@ -42,6 +42,13 @@ pub(super) fn add(draft: &mut Draft<'_>) {
                 let text = format!("Keep the replicas of {workload} for its autoscaler");
                 draft.step(Phase::Claims, text, vec![Action::ForgetReplicas { set: workload.clone() }]);
             }
+            Remedy::CreateSecrets { set, names, command } => {
+                draft.confirm(Phase::Guard, &format!("Create the generated Secrets, unless they exist: {command}"));
+                let exists = |name: &String| {
+                    Condition::field(set.neighbor("Secret", name.clone()), ".metadata.name", name).check()
+                };
+                draft.step(Phase::Guard, "Check that the generated Secrets exist", names.iter().map(exists).collect());
+            }
             Remedy::Stop(action) => draft.stop(action),
             Remedy::Confirm(text) => draft.confirm(Phase::Guard, text),
             Remedy::OnePodFirst if concern.kind.is_lost_protection() => {

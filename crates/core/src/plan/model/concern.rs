@@ -110,6 +110,15 @@ pub enum Remedy {
     },
     /// Keep the number of pods of a workload whose new manifest leaves it to an autoscaler.
     KeepReplicas(ObjectRef),
+    /// Let a person create Secrets before anything changes, and check that they exist.
+    CreateSecrets {
+        /// The StatefulSet that needs them.
+        set: ObjectRef,
+        /// Their names.
+        names: Vec<String>,
+        /// The command that creates them.
+        command: String,
+    },
 }
 
 impl Remedy {

@@ -189,6 +189,9 @@ kinds! {
     ResourcePruned "resource-pruned" NeedsSteps "A custom resource is no longer rendered. Its controller may delete data with it."
     GeneratedSecret "generated-secret" Dangerous "The application's manifests replace a key or password that looks generated. The application may lose access to its data."
     SecretLooksGenerated "secret-looks-generated" Safe "A Secret of extraObjects or of Helm gets another value that looks generated. That is a mistake if a chart generates it at each rendering."
+    LockedOut "locked-out" NeedsSteps "The NetworkPolicy admits only the release's namespace, as is the default without a password. Other clients can no longer connect."
+    MutualNodeTls "mutual-node-tls" NeedsSteps "The Raft port begins to ask for a certificate. That is a rolling restart, if the nodes' certificate has the usage clientAuth."
+    SecretsNeeded "secrets-needed" NeedsSteps "The pods need generated Secrets, which the manifests don't contain. rqchart apply creates them, and rqchart secrets writes them for other tools."
 }
 
 impl ConsequenceKind {

@@ -152,7 +152,7 @@ mod tests {
             ("5m", "6m", [false, false]),
             ("one", "other", [true, false]),
             ("first", "other", [true, false]),
-            ("keep: 3", "encryption: {secretName: key}", [true, false]),
+            ("keep: 3", "encryption: {secretName: key, allowPlainUploads: true}", [true, false]),
             ("path: a", "path: b", [false, true]),
             ("second", "other", [false, true]),
         ] {

@@ -7,6 +7,7 @@ use k8s_openapi::api::core::v1::{PersistentVolume, Secret};
 use k8s_openapi::api::storage::v1::StorageClass;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::generated_secrets;
 use rqchart::internal::parts::Hook;
 use rqchart::internal::plan::inventory::{needs_classes, needs_volumes};
 use rqchart::internal::plan::scripts_of;
@@ -14,15 +15,15 @@ use rqchart::internal::views::ObjectExt as _;
 
 use super::{optional, takeover};
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{has_init_sql, runs_rqlite};
+use crate::connect::kubernetes::{has_init_sql, of_kind, runs_rqlite};
 use crate::error::{Result, answered, permitted};
-use crate::judge::change::facts::{Data, Facts, Start};
+use crate::judge::change::facts::{Data, Facts, SecretFacts, Start};
 use crate::judge::change::{ApplyOptions, Desired, backups, others, reinstall};
 use crate::observe::gather::Depth;
 use crate::observe::gather::objects::was_made_for;
 use crate::observe::helm_records::HelmRecord;
 use crate::observe::inventory::{Inventory, is_same};
-use crate::observe::release_objects::{ForeignAddress, foreign_address, requirements_of, stub, users_secret};
+use crate::observe::release_objects::{UsersFile, foreign_address, requirements_of, stub, users_secret};
 use crate::observe::revision::{Revision, applied_by, last_working_database};
 use crate::observe::start_files::OutdatedFile;
 
@@ -70,14 +71,14 @@ impl Cluster {
             takeover::forget_owner(&mut found, &planned);
         }
         let storage = self.read_storage(release, &found, &planned, &mut warnings).await?;
-        let (mut kept, mut start, mut data, mut outdated_files, mut address, mut hook_objects) = Default::default();
+        let (mut kept, mut start, mut data, mut outdated_files, mut secrets, mut hook_objects) = Default::default();
         if found.owner.is_none() {
             let mut objects = found.objects.clone();
-            (kept, start, outdated_files, address, hook_objects) = tokio::try_join!(
+            (kept, start, outdated_files, secrets, hook_objects) = tokio::try_join!(
                 self.hide_fields_of_others(&mut objects, &planned, version),
                 Box::pin(self.read_start(&found, &history)),
                 Box::pin(self.read_outdated_files(&found, &planned)),
-                Box::pin(self.read_foreign_address(desired, &planned)),
+                Box::pin(self.read_secrets(desired, &planned)),
                 self.read_hook_objects(desired),
             )?;
             found.objects = objects;
@@ -103,15 +104,26 @@ impl Cluster {
             start,
             data,
             outdated_files,
-            foreign_address: address,
+            secrets,
             warnings,
         })
     }
 
-    async fn read_foreign_address(&self, desired: &Desired, planned: &[Manifest]) -> Result<Option<ForeignAddress>> {
-        let Some(name) = users_secret(planned) else { return Ok(None) };
-        let Some(users) = permitted(self.api.get::<Secret>(name).await)?.flatten() else { return Ok(None) };
-        Ok(foreign_address(&self.api, &users, &desired.objects).await)
+    async fn read_secrets(&self, desired: &Desired, planned: &[Manifest]) -> Result<SecretFacts> {
+        let mut facts = SecretFacts::default();
+        for secret in generated_secrets::find(planned) {
+            if self.api.get::<Secret>(&secret.name).await?.is_none() {
+                facts.missing.push(secret);
+            }
+        }
+        let Some(name) = users_secret(planned) else { return Ok(facts) };
+        let live = permitted(self.api.get::<Secret>(name).await)?.flatten();
+        let rendered = of_kind(planned, "Secret").into_iter().find(|secret| secret.name == name);
+        facts.users = rendered.or(live.as_ref()).and_then(UsersFile::read);
+        if let Some(live) = &live {
+            facts.foreign_address = foreign_address(&self.api, live, &desired.objects).await;
+        }
+        Ok(facts)
     }
 
     async fn read_hook_objects(&self, desired: &Desired) -> Result<Vec<(Manifest, Option<Manifest>)>> {

@@ -163,6 +163,9 @@ impl<'a> Run<'a> {
                 self.cluster.while_nodes_are_up(self.release, &sets, wait).await?;
             }
         }
+        if !self.journal.kind.leaves_database() {
+            Box::pin(self.admit_new_clients()).await?;
+        }
         Ok(())
     }
 

@@ -62,6 +62,7 @@ pub(super) fn for_test(values: &Value) -> (Value, Vec<String>) {
     let removed = pointers.iter().filter(|pointer| remove(pointer).is_some());
     let left_out = removed.map(|pointer| pointer[1..].replace('/', ".")).collect();
     values["maxVoters"] = 5.into();
+    values["auth"]["openTo"] = "namespace".into();
     (values, left_out)
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use rqchart::Manifest;
-use rqchart::internal::views::{ContainerView, ObjectExt as _, PodView, items};
+use rqchart::internal::views::{ContainerView, ObjectExt as _, PodView, entries, items};
 use serde_json::Value;
 
 use super::tls::Tls;
@@ -168,20 +168,55 @@ impl Access {
     }
 }
 
-/// As in rqlited, a key that is missing has the value of the entry before.
+/// An entry of `users.json`. A field is `None` if it is missing or null.
+#[derive(Clone)]
+pub(crate) struct UserEntry {
+    pub(crate) name: Option<String>,
+    password: Option<String>,
+    pub(crate) permissions: Option<Vec<String>>,
+}
+
+impl UserEntry {
+    /// Reads a file. As in rqlited, the case of a key doesn't matter.
+    pub(crate) fn parse_all(file: &[u8]) -> Result<Vec<Self>> {
+        // The parser's error can quote a password.
+        let list: Vec<Value> = serde_json::from_slice(file).map_err(|_| Error::failed("users.json is no JSON list"))?;
+        Ok(list.iter().filter(|entry| entry.is_object()).map(Self::read).collect())
+    }
+
+    fn read(entry: &Value) -> Self {
+        let field = |name: &str| entries(entry).iter().rfind(|(key, _)| key.eq_ignore_ascii_case(name)).map(|it| it.1);
+        let text = |value: &Value| value.as_str().map(str::to_owned);
+        let name = field("username").and_then(text);
+        let password =
+            field("password").and_then(text).or_else(|| (name.as_deref() == Some(EVERYBODY)).then(String::new));
+        let permissions = field("perms").and_then(Value::as_array).map(|list| list.iter().filter_map(text).collect());
+        Self { name, password, permissions }
+    }
+
+    /// Returns the keys that it lacks.
+    pub(crate) fn missing_keys(&self) -> Vec<&'static str> {
+        let keys = [
+            ("username", self.name.is_none()),
+            ("password", self.password.is_none()),
+            ("perms", self.permissions.is_none()),
+        ];
+        keys.into_iter().filter_map(|(key, is_missing)| is_missing.then_some(key)).collect()
+    }
+
+    pub(crate) fn is_everybody(&self) -> bool {
+        self.name.as_deref() == Some(EVERYBODY)
+    }
+
+    /// Returns its login and permissions, unless it can't log in.
+    pub(crate) fn account(self) -> Option<(Login, Vec<String>)> {
+        Some((Login { name: self.name?, password: self.password? }, self.permissions.unwrap_or_default()))
+    }
+}
+
+/// Returns the users who can log in, with their permissions.
 pub(crate) fn parse_users(file: &[u8]) -> Result<Vec<(Login, Vec<String>)>> {
-    // The parser's error can quote a password.
-    let entries: Vec<Value> = serde_json::from_slice(file).map_err(|_| Error::failed("users.json is no JSON list"))?;
-    let mut user = (Login::new("", ""), Vec::new());
-    let users = entries.iter().map(|entry| {
-        let text = |key: &str, before: &str| entry[key].as_str().unwrap_or(before).to_owned();
-        user.0 = Login { name: text("username", &user.0.name), password: text("password", &user.0.password) };
-        if entry["perms"].is_array() {
-            user.1 = items(&entry["perms"]).filter_map(Value::as_str).map(str::to_owned).collect();
-        }
-        user.clone()
-    });
-    Ok(users.collect())
+    Ok(UserEntry::parse_all(file)?.into_iter().filter_map(UserEntry::account).collect())
 }
 
 #[cfg(test)]

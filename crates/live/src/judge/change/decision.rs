@@ -2,6 +2,7 @@
 
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::generated_secrets::GeneratedSecret;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::plan::as_applied;
 use rqchart::internal::views::ObjectExt as _;
@@ -38,6 +39,10 @@ pub struct Change {
     pub obstacles: Vec<Obstacle>,
     /// Warnings, such as preflight checks that were skipped.
     pub warnings: Vec<String>,
+    /// The preflight checks that have failed, and that the options allow.
+    pub(super) allowed: Vec<Obstacle>,
+    /// The generated Secrets to create first.
+    pub(crate) new_secrets: Vec<GeneratedSecret>,
     pub(crate) desired: Desired,
     pub(crate) options: ApplyOptions,
     pub(crate) history: Vec<Revision>,
@@ -69,6 +74,8 @@ impl Change {
             owner: facts.found.owner.clone(),
             obstacles: Vec::new(),
             warnings: facts.warnings,
+            allowed: Vec::new(),
+            new_secrets: Vec::new(),
             desired: desired.clone(),
             options: options.clone(),
             history: facts.history,
@@ -140,10 +147,22 @@ impl Change {
     /// Adds the obstacles that the options don't allow.
     pub(crate) fn refuse(&mut self, obstacles: impl IntoIterator<Item = Obstacle>) {
         for obstacle in obstacles {
-            if !(obstacle.can_be_allowed && self.options.allows(obstacle.id) || self.obstacles.contains(&obstacle)) {
-                self.obstacles.push(obstacle);
+            let is_allowed = obstacle.can_be_allowed && self.options.allows(obstacle.id);
+            let list = if is_allowed { &mut self.allowed } else { &mut self.obstacles };
+            if !list.contains(&obstacle) {
+                list.push(obstacle);
             }
         }
+    }
+
+    /// Returns the failed preflight checks that the options allow.
+    pub(crate) fn allowed_obstacles(&self) -> &[Obstacle] {
+        &self.allowed
+    }
+
+    /// Returns the generated Secrets that it creates.
+    pub(crate) fn new_secrets(&self) -> &[GeneratedSecret] {
+        &self.new_secrets
     }
 
     /// Fails if it has an owner or an obstacle.

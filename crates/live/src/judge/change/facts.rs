@@ -2,12 +2,13 @@
 
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::generated_secrets::GeneratedSecret;
 use rqchart_core::release::KubeVersion;
 use serde_json::Value;
 
 use crate::connect::commands::Commands;
 use crate::observe::inventory::Inventory;
-use crate::observe::release_objects::ForeignAddress;
+use crate::observe::release_objects::{ForeignAddress, UsersFile};
 use crate::observe::revision::Revision;
 use crate::observe::start_files::OutdatedFile;
 
@@ -31,9 +32,19 @@ pub(crate) struct Facts {
     /// It is read only if the database may lack a backup.
     pub(crate) data: Option<Data>,
     pub(crate) outdated_files: Vec<OutdatedFile>,
-    pub(crate) foreign_address: Option<ForeignAddress>,
+    pub(crate) secrets: SecretFacts,
     /// What was left out, or couldn't be read.
     pub(crate) warnings: Vec<String>,
+}
+
+/// What the Secrets of the desired manifests contain.
+#[derive(Default)]
+pub(crate) struct SecretFacts {
+    /// The users, if their Secret is rendered or can be read.
+    pub(crate) users: Option<UsersFile>,
+    pub(crate) foreign_address: Option<ForeignAddress>,
+    /// The generated Secrets that don't exist.
+    pub(crate) missing: Vec<GeneratedSecret>,
 }
 
 /// Why the pods haven't formed a cluster.

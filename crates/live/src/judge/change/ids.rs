@@ -27,4 +27,6 @@ ids! {
     UPLOAD_LOST "upload-lost"
     DROPPED_CHART "dropped-chart"
     DROPPED_MANIFESTS "dropped-manifests"
+    NO_PASSWORD "no-password"
+    INCOMPLETE_USER "incomplete-user"
 }

@@ -6,8 +6,9 @@ use rqchart_core::plan::{Action, ConsequenceKind, Plan};
 
 use super::differences::BROKEN;
 use super::ids::{
-    BACKUP_NOT_LOADED, CERTIFICATE_INVALID, DROPPED_CHART, DROPPED_MANIFESTS, HOOKS_NEED_DATABASE, MISSING_OBJECT,
-    NO_NODE, NO_ROOM, NO_SAFE_STEPS, QUOTA, REJECTED, SHARED_UPLOAD, UNHEALTHY, UPLOAD_LOST,
+    BACKUP_NOT_LOADED, CERTIFICATE_INVALID, DROPPED_CHART, DROPPED_MANIFESTS, HOOKS_NEED_DATABASE, INCOMPLETE_USER,
+    MISSING_OBJECT, NO_NODE, NO_PASSWORD, NO_ROOM, NO_SAFE_STEPS, QUOTA, REJECTED, SHARED_UPLOAD, UNHEALTHY,
+    UPLOAD_LOST,
 };
 use crate::error::{Error, Obstacle, ReleaseState, Result};
 
@@ -34,6 +35,8 @@ impl Obstacle {
             UPLOAD_LOST,
             DROPPED_CHART,
             DROPPED_MANIFESTS,
+            NO_PASSWORD,
+            INCOMPLETE_USER,
         ])
     }
 
@@ -85,7 +88,7 @@ pub(super) fn find(plan: &Plan, needs_healthy_cluster: bool) -> Vec<Obstacle> {
     for consequence in &plan.consequences {
         let prefix = match consequence.id {
             id if id.may_lose_data() => "data can be lost or left behind: ",
-            ConsequenceKind::NoBackup | ConsequenceKind::GeneratedSecret => "",
+            ConsequenceKind::NoBackup | ConsequenceKind::GeneratedSecret | ConsequenceKind::LockedOut => "",
             id if is_obstacle(id) && needs_healthy_cluster => "the cluster isn't healthy: ",
             _ => continue,
         };

@@ -42,7 +42,7 @@ pub(super) fn about_release(request: &Request<'_>, kind: RunKind, awaits_backup:
         let recover = facts.commands.rqchart("recover", "");
         warnings.push(format!("the volumes come from another release, so this change can't succeed before: {recover}"));
     }
-    if let Some(address) = &facts.foreign_address {
+    if let Some(address) = &facts.secrets.foreign_address {
         let problem = foreign_address(&facts.commands, address);
         warnings.push(format!("{}. To correct it: {}", problem.message, problem.next));
     }

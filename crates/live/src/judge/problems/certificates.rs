@@ -95,7 +95,7 @@ fn describe(seen: &Observation, pod: &SeenPod, tls: &PodTls, Flaw { kind, messag
     // A pod that has started with a certificate and works shows that rqlited accepts it. Open connections show nothing.
     let is_proven = !fails(pod) && tls.in_pod.changed <= tls.in_pod.started;
     let is_unused = tls.side == Side::Node && seen.pods.len() == 1 && !fails(pod);
-    let is_error = !(is_unused || kind == FlawKind::Other && is_proven);
+    let is_error = !(is_unused || matches!(kind, FlawKind::Other | FlawKind::NotForClients) && is_proven);
     Problem { is_error, ..Problem::error(ProblemKind::CertificateInvalid, message, next) }
 }
 

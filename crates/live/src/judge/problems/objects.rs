@@ -1,6 +1,7 @@
 //! The problems of the objects around the pods: what is missing, or changed so that it can't do its job.
 
 use rqchart::Manifest;
+use rqchart::internal::generated_secrets::{self, GENERATED_FOR};
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{ObjectRole, Roles};
 use rqchart::internal::plan::differences;
@@ -163,15 +164,18 @@ impl Judge<'_> {
         }
     }
 
-    /// Returns how to make an object of the user. A pod that runs still has the files of a deleted Secret.
+    /// Returns how to make an object that isn't rendered.
     fn create(&self, object: &Manifest) -> String {
         let (name, commands) = (quoted(&object.name), self.commands);
-        if let Some((pod, container, folder)) = self.pods.iter().find_map(|pod| mount_of(pod, object)) {
-            let copy = commands.kubectl(&format!("exec {pod} -c {container}"));
-            let create = commands.kubectl(&format!(r#"create secret generic {name} --from-file="$d""#));
-            let folder = quoted(&format!("{folder}/..data/"));
+        let mut generated = generated_secrets::find(&self.objects.live);
+        generated.retain(|secret| object.is_kind("Secret") && secret.name == object.name);
+        if let Some(copy) = copy_from_pod(commands, self.pods, object, !generated.is_empty()) {
+            return copy;
+        }
+        if let Some(print) = generated_secrets::print_command(&generated) {
             return format!(
-                r#"d=$(mktemp -d) && {copy} -- tar -cf - -C {folder} . | tar -xf - -C "$d" && {create}; rm -r "$d""#
+                "create it from your copy, or make a new one: {print} | {}",
+                commands.kubectl("create -f -")
             );
         }
         let required =
@@ -203,6 +207,25 @@ impl Judge<'_> {
 fn object_error(id: ProblemKind, object: &Manifest, state: &str, next: String) -> Problem {
     let secret = (object.is_kind("Secret")).then(|| object.name.clone());
     Problem { secret, ..Problem::error(id, format!("{} {state}", reference(object)), next) }
+}
+
+/// Returns the command that creates a deleted Secret again. A pod that runs still has its files.
+pub(crate) fn copy_from_pod(
+    commands: &Commands,
+    pods: &[Manifest],
+    secret: &Manifest,
+    is_generated: bool,
+) -> Option<String> {
+    let (pod, container, folder) = pods.iter().find_map(|pod| mount_of(pod, secret))?;
+    let copy = commands.kubectl(&format!("exec {pod} -c {container}"));
+    let name = quoted(&secret.name);
+    let mut create = commands.kubectl(&format!(r#"create secret generic {name} --from-file="$d""#));
+    if is_generated {
+        let label = commands.kubectl(&format!("label secret {name} {GENERATED_FOR}={}", commands.release));
+        create = format!("{create} && {label}");
+    }
+    let folder = quoted(&format!("{folder}/..data/"));
+    Some(format!(r#"d=$(mktemp -d) && {copy} -- tar -cf - -C {folder} . | tar -xf - -C "$d" && {create}; rm -r "$d""#))
 }
 
 /// Returns the pod, a running container and its folder with all keys of a Secret.

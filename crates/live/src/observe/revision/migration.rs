@@ -12,8 +12,8 @@ mod tests;
 
 use rqchart::Manifest;
 use rqchart::internal::parts::take_hooks;
-use rqchart_core::internal::Storable;
 use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::{Storable, opt_outs};
 use rqchart_core::plan::Action;
 
 use super::application::ApplicationRecord;
@@ -28,6 +28,7 @@ use application::HookProgress;
 /// Migrates a revision. `earlier` are the migrated revisions before it, the oldest first.
 pub(super) fn migrate(mut stored: StoredRevision, earlier: &[Revision]) -> Revision {
     let has_application_record = stored.application.is_some();
+    let has_open_defaults = stored.defaults == 0;
     let hook_progress = HookProgress {
         pending: stored.pending_hooks.take(),
         has_started_hook: stored.journal.as_ref().is_some_and(|journal| journal.has_started_hook),
@@ -37,6 +38,9 @@ pub(super) fn migrate(mut stored: StoredRevision, earlier: &[Revision]) -> Revis
     read_description(&mut revision);
     separate_hooks(&mut revision);
     add_api_groups(&mut revision);
+    if has_open_defaults {
+        keep_open_defaults(&mut revision);
+    }
     if !has_application_record {
         revision.application = application::derive(&revision, &hook_progress, earlier);
     }
@@ -48,6 +52,18 @@ fn read_description(revision: &mut Revision) {
     revision.is_install |= revision.description == "install";
     if let Some(journal) = revision.journal.as_mut().filter(|journal| journal.rollback_to.is_none()) {
         journal.rollback_to = revision.description.strip_prefix("rollback to ").and_then(|number| number.parse().ok());
+    }
+}
+
+/// Adds the values with which it renders the same under the safe defaults. Its preset `production` had no users.
+fn keep_open_defaults(revision: &mut Revision) {
+    if revision.values.is_object() {
+        opt_outs::add_all(&mut revision.values, &revision.objects.iter().chain(&revision.hooks).collect::<Vec<_>>());
+    }
+    if let Presets::Known(names) = &mut revision.presets {
+        for name in names.iter_mut().filter(|name| name.trim_end_matches(".yaml") == "production") {
+            "three-nodes".clone_into(name);
+        }
     }
 }
 

@@ -18,6 +18,9 @@ use super::kind::RunKind;
 use super::{Presets, Revision};
 use records::{StoredApplication, StoredChart, StoredFirstBackup, StoredLeftOut, StoredStatus, StoredTask};
 
+/// The version of today's defaults. In version 0, everybody gets in without a password.
+const DEFAULTS: u32 = 1;
+
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct StoredRevision {
@@ -32,6 +35,9 @@ pub(super) struct StoredRevision {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) stranded_pods: Vec<String>,
     pub(super) values: Value,
+    /// The version of the defaults that its values rely on: see [`DEFAULTS`].
+    #[serde(default)]
+    pub(super) defaults: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) presets: Option<Vec<String>>,
     pub(super) objects: Vec<Value>,
@@ -131,6 +137,7 @@ impl StoredRevision {
             failure: revision.failure.clone(),
             stranded_pods: revision.stranded_pods.clone(),
             values: revision.values.clone(),
+            defaults: DEFAULTS,
             presets: match &revision.presets {
                 Presets::Known(names) => Some(names.clone()),
                 Presets::Unknown => None,

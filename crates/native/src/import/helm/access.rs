@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use rqchart_core::internal::opt_outs;
 use serde_json::{Value, json};
 
 use super::draft::{Content, Draft};
@@ -52,6 +53,27 @@ pub(super) fn node_tls(draft: &mut Draft<'_>) {
             Harm::Operation,
             "config.tls.node.insecureSkipVerify",
             "nodes always verify each other's certificates",
+        );
+    }
+}
+
+/// Keeps what the official chart allows and this one doesn't by default. All keys must be converted first.
+pub(super) fn keep_risks(draft: &mut Draft<'_>) {
+    let values = Value::from(draft.new.clone());
+    if values["tls"]["node"].is_object() && values["tls"]["node"]["mutual"].is_null() {
+        draft.set("tls.node.mutual", "config.tls.node.mutual", false.into());
+    }
+    let is_external = |service: &Value| service["type"] == "LoadBalancer" || service["type"] == "NodePort";
+    let has_entrance = |values: &Value| {
+        values["ingress"].is_object()
+            || is_external(&values["services"]["client"])
+            || is_external(&values["readers"]["service"])
+    };
+    if opt_outs::is_open(&values) && (has_entrance(&values) || has_entrance(&draft.later.clone().into())) {
+        draft.set("auth.openTo", "config.users", "all".into());
+        draft.comment(
+            "auth",
+            "Like the old release, this one has no password, and can be reached from outside. For passwords, write generate: true instead.",
         );
     }
 }

@@ -187,7 +187,7 @@ fn what_is_left_out_or_must_wait_is_a_comment() {
         assert!(text.contains(expected), "{old}:\n{text}");
         assert_eq!(
             read(&text).as_object().unwrap().len(),
-            4 + usize::from(old.starts_with("readonly")),
+            4 + usize::from(old.starts_with("readonly") || text.contains("\n# ingress:")),
             "{old}:\n{text}"
         );
     }
@@ -351,7 +351,21 @@ fn the_new_release_takes_nothing_from_the_old_one() {
     ] {
         let text = converted(old);
         assert!(text.contains(expected), "{old}:\n{text}");
-        assert_eq!(read(&text), official_defaults(), "{old}");
+        let mut expected = official_defaults();
+        if old.contains("LoadBalancer") {
+            expected["auth"] = json!({ "openTo": "all" });
+        }
+        assert_eq!(read(&text), expected, "{old}");
+    }
+}
+
+#[test]
+fn tls_between_nodes_stays_as_mutual_as_it_was() {
+    for (mutual, flags, expected) in [(false, "", false), (true, "", true), (false, "-node-verify-client", true)] {
+        let old = format!(
+            "{{config: {{tls: {{node: {{enabled: true, secretName: a, mutual: {mutual}}}}}}}, extraArgs: [{flags}]}}"
+        );
+        assert_eq!(read(&converted(&old))["tls"]["node"]["mutual"], expected, "{old}");
     }
 }
 

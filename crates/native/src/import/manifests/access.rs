@@ -1,10 +1,11 @@
 //! Reads users, certificates, extensions and change data capture: the settings that consist of flags and volumes.
 
-use rqchart_core::internal::flag_value;
 use rqchart_core::internal::topology::flag_name;
+use rqchart_core::internal::{Generated, flag_value, opt_outs};
 use serde_json::{Value, json};
 
-use super::draft::{Draft, Source};
+use super::draft::{Draft, Source, remove};
+use crate::generated_secrets;
 use crate::import::{extension, flags};
 use crate::objects::list;
 
@@ -28,6 +29,9 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>, arguments: &[String]) 
         draft.set(&format!("tls.{side}.commonName"), flag(&format!("{prefix}-verify-common-name")));
     }
     draft.set("tls.node.serverName", flag("node-verify-server-name").filter(|_| flag("node-cert").is_some()));
+    for generated in generated_secrets::for_set(source.voters, source.objects) {
+        read_generated(draft, generated.content);
+    }
     if let Some(paths) = flag("extensions-path") {
         let read = |(index, path)| mounted_extension(source, index, path).unwrap_or_else(|| extension(path));
         draft.set("rqlite.extensions", paths.split(',').enumerate().map(read).collect::<Value>());
@@ -40,6 +44,26 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>, arguments: &[String]) 
     if arguments.iter().any(|argument| flag_name(argument) == "cdc-config") {
         read_cdc(draft, source);
     }
+}
+
+/// Says who gets in without a password, and accepts the risks that the release has. The other settings must be read first.
+pub(super) fn read_opt_outs(draft: &mut Draft, source: Source<'_>) {
+    let objects: Vec<_> = source.objects.iter().map(|manifest| &manifest.object).collect();
+    opt_outs::add_all(&mut draft.0, &objects);
+    if draft.get("auth.openTo").is_null() && *draft.get("networkPolicy.clients") == json!([{ "podSelector": {} }]) {
+        remove(&mut draft.0, "/networkPolicy/clients");
+        draft.set("auth.openTo", "namespace");
+    }
+}
+
+/// Replaces the settings that name a generated Secret by the one that asks for it.
+fn read_generated(draft: &mut Draft, content: Generated) {
+    let replaced: &[_] = match content {
+        Generated::Users => &["/auth/existingSecret"],
+        Generated::NodeCertificate => &["/tls/node/secretName", "/tls/node/serverName"],
+    };
+    replaced.iter().for_each(|path| drop(remove(&mut draft.0, path)));
+    draft.set(content.setting(), true);
 }
 
 fn read_certificate(draft: &mut Draft, source: Source<'_>, side: &str) {

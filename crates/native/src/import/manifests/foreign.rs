@@ -10,6 +10,7 @@ mod meanings;
 mod tests;
 
 use rqchart_core::diagnostic::Findings;
+use rqchart_core::internal::opt_outs;
 use rqchart_core::settings::Values;
 use serde_json::{Value, json};
 
@@ -43,6 +44,7 @@ pub(super) fn convert(
     for (path, value) in &settings {
         draft.set(path, value.clone());
     }
+    opt_outs::ONE_WAY_NODE_TLS.add_if_it_matters(&mut draft.0, &[]);
     let before = draft.render_valid(&target)?.documents;
     for (path, value) in settings.iter().filter(|(path, value)| draft.get(path) != value) {
         losses.push(Loss::field(Harm::Data, path, value, "the chart refuses it. Add it, and rqchart lint says why"));

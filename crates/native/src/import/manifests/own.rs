@@ -135,6 +135,7 @@ fn read_settings(source: Source<'_>, env: &ClusterEnv<'_>, arguments: &[String])
     network::read(&mut draft, source);
     monitoring::read(&mut draft, source);
     pause::read(&mut draft, source, env);
+    access::read_opt_outs(&mut draft, source);
     let name = &source.pod().spec()["serviceAccountName"];
     let is_own = |it: &&Manifest| it.is_kind("ServiceAccount") && *name == it.name && it.release().is_some();
     let account = source.objects.iter().find(is_own);

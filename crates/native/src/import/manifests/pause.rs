@@ -1,6 +1,7 @@
 //! Reads a paused release, whose manifests don't show all of its settings.
 
 use super::draft::{Draft, Source, except};
+use crate::generated_secrets;
 use crate::objects::ManifestExt as _;
 use crate::objects::PAUSED;
 use crate::releases::cluster_env::ClusterEnv;
@@ -12,7 +13,8 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>, env: &ClusterEnv<'_>) 
     }
     draft.set("paused", true);
     draft.set("replicas", env.replicas.unwrap_or(env.voters));
-    draft.put("annotations", except(&source.voters.object["metadata"]["annotations"], |key| key == PAUSED));
+    let is_from_chart = |key: &str| [PAUSED, generated_secrets::ANNOTATION].contains(&key);
+    draft.put("annotations", except(&source.voters.object["metadata"]["annotations"], is_from_chart));
     if let Some(readers) = &env.readers {
         draft.set("readers.replicas", if draft.get("readers.autoscaling").is_null() { readers.count } else { 0 });
     }

@@ -57,7 +57,7 @@ fn current_note<'d>(disks: &'d [Disk<'_>]) -> Option<&'d Note> {
 const MAX_REPLICAS: u32 = 1000;
 
 fn with_note(new: &Set, object: &Manifest, disks: &[Disk<'_>], note: &Note) -> Found {
-    let Note { time, replicas, max_voters, headless_service, image, sqlite } = note;
+    let Note { time, replicas, max_voters, headless_service, image, sqlite, .. } = note;
     let voters = Set {
         role: SetRole::Voters { max_voters: *max_voters },
         replicas: Some(0),

@@ -28,6 +28,9 @@ pub(crate) struct Note {
     pub(crate) max_voters: u32,
     pub(crate) headless_service: String,
     pub(crate) image: String,
+    /// The Secrets with the users and with the certificate for nodes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) secrets: Vec<String>,
     #[serde(flatten)]
     pub(crate) sqlite: Sqlite,
 }
@@ -39,7 +42,9 @@ pub fn notes(objects: &[Manifest], time: &str) -> Vec<(String, String)> {
         let SetRole::Voters { max_voters } = set.role else { continue };
         let Some(replicas) = members.count(object).filter(|_| set.has_claims()) else { continue };
         let sqlite = Sqlite::read(object.as_set().rqlite_container());
+        let secrets = ["auth", "node-tls"].map(|volume| object.as_set().template().volume(volume).secret_name());
         let note = Note {
+            secrets: secrets.into_iter().flatten().map(str::to_owned).collect(),
             time: time.to_owned(),
             replicas,
             max_voters,
@@ -60,6 +65,16 @@ pub fn notes(objects: &[Manifest], time: &str) -> Vec<(String, String)> {
 /// Returns whether a claim has a note.
 pub fn has_note(claim: &Manifest) -> bool {
     claim.is_kind("PersistentVolumeClaim") && claim.annotation(NOTE).is_some()
+}
+
+/// Returns whether the pods on some claims have used a Secret. That is `None` if no claim has a note.
+pub fn have_used(claims: &[Manifest], secret: &str) -> Option<bool> {
+    let notes = claims.iter().filter_map(read_note);
+    notes.map(|note| note.secrets.iter().any(|name| name == secret)).max()
+}
+
+fn read_note(claim: &Manifest) -> Option<Note> {
+    serde_json::from_str(claim.annotation(NOTE)?).ok()
 }
 
 /// A claim of a database that may have data.
@@ -87,7 +102,7 @@ impl<'a> LeftClaims<'a> {
         let place = |object: &'a Manifest| object.namespace.as_deref().or(namespace);
         for claim in old.iter().filter(|it| may_have_data(it) && !applied.contains_key(&it.identity(namespace))) {
             let Some((set, ordinal)) = claim.name.strip_prefix("data-").and_then(split_ordinal) else { continue };
-            let note: Option<Note> = claim.annotation(NOTE).and_then(|text| serde_json::from_str(text).ok());
+            let note = read_note(claim);
             if let Some(release) = claim.release().filter(|_| note.is_some()) {
                 left.noted.insert((place(claim), release), set);
             }

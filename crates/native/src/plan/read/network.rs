@@ -35,6 +35,21 @@ impl Grant<'_> {
         self.peer.is_null() && self.port.is_null()
     }
 
+    /// Returns whether it opens the HTTP port to everybody.
+    pub(crate) fn is_for_all_clients(self) -> bool {
+        self.peer.is_null() && self.port() == Some(HTTP_PORT.into())
+    }
+
+    /// Returns whether the peer is some pods of the policy's namespace.
+    pub(crate) fn is_inside_namespace(self) -> bool {
+        entries(self.peer).len() == 1 && self.peer["podSelector"].is_object()
+    }
+
+    /// Returns whether the peer is all of them.
+    pub(crate) fn is_for_namespace(self) -> bool {
+        *self.peer == json!({ "podSelector": {} })
+    }
+
     /// Returns its port, unless that is a name or a range.
     pub(crate) fn port(self) -> Option<u64> {
         self.port["port"].as_u64().filter(|_| self.port["endPort"].is_null())

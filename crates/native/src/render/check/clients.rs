@@ -18,9 +18,7 @@ const SELECTOR: [&str; 3] = ["app.kubernetes.io/component", "app.kubernetes.io/i
 
 impl Checker<'_> {
     pub(super) fn check_own_clients(&mut self, manifests: &[Manifest], topology: &Topology) {
-        if topology.network_policy.as_ref().is_none_or(|policy| policy.clients.is_empty()) {
-            return;
-        }
+        let Some(policy) = topology.network_policy.as_ref().filter(|policy| !policy.clients.is_empty()) else { return };
         let Some(voters) = manifests.iter().find(|it| is_database(it)) else { return };
         let mut pods: Vec<_> = self
             .roles()
@@ -43,7 +41,7 @@ impl Checker<'_> {
         };
         let needs_database = |pod: &&Manifest| self.names_database(voters, pod);
         // Otherwise the address may be anywhere, so each pod of the chart counts until one is admitted.
-        if pods.iter().any(needs_database) || pods.iter().any(is_admitted) {
+        if policy.is_for_namespace || pods.iter().any(needs_database) || pods.iter().any(is_admitted) {
             pods.retain(needs_database);
         } else {
             pods.retain(|pod| !pod.is_extra());

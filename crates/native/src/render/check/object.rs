@@ -56,13 +56,13 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Warns if an object of a chart opens a database without users. A rule about values checks extra and patched objects.
+    /// Reports an object of a chart that opens a database without a password. A rule about values checks extra and patched objects.
     pub(super) fn check_exposure(&mut self, manifest: &Manifest, topology: &Topology) {
         let is_from_values = manifest.path.starts_with('/');
-        if !is_from_values && !topology.access.authenticates && exposes_database(&manifest.object, topology) {
-            let warning = open_entrance(String::new(), "it");
-            self.warning(warning.code, manifest, &warning.message);
-            self.add_hint(&warning.hint.unwrap_or_default());
+        if !is_from_values && topology.access.forbids_entrances() && exposes_database(&manifest.object, topology) {
+            let error = open_entrance(String::new(), "it");
+            self.error(error.code, manifest, &error.message);
+            self.add_hint(&error.hint.unwrap_or_default());
         }
     }
 

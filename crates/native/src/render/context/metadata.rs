@@ -38,6 +38,14 @@ impl ObjectMeta<'_> {
         self
     }
 
+    /// Names the Secrets that rqchart generates, if there are any.
+    pub(super) fn with_generated_secrets(mut self, names: &[String]) -> Self {
+        if !names.is_empty() {
+            self.annotations.to_mut().insert(crate::generated_secrets::ANNOTATION.to_owned(), names.join(","));
+        }
+        self
+    }
+
     fn with_annotations(self, annotations: StringMap) -> Self {
         Self { annotations: Cow::Owned(annotations), ..self }
     }

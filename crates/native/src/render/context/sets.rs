@@ -50,8 +50,10 @@ pub(super) struct StatefulSet<'a> {
 }
 
 impl<'a> StatefulSet<'a> {
-    pub(super) fn new(set: &'a PodSet, is_paused: bool, metadata: &MetadataBuilder<'a>) -> Self {
+    pub(super) fn new(set: &'a PodSet, topology: &Topology, metadata: &MetadataBuilder<'a>) -> Self {
         let PodSet { headless, pod, .. } = set;
+        let generated = if set.name == topology.voters.name { topology.access.generated.as_slice() } else { &[] };
+        let meta = metadata.plain(&set.name).with_generated_secrets(generated);
         let own_side_cars = pod.side_cars.iter().map(ChartOrUser::Chart);
         Self {
             headless,
@@ -62,7 +64,7 @@ impl<'a> StatefulSet<'a> {
             rollout: &set.rollout,
             pod,
             storage: &set.storage,
-            meta: if is_paused { metadata.plain(&set.name).paused() } else { metadata.plain(&set.name) },
+            meta: if topology.paused { meta.paused() } else { meta },
             service_meta: metadata.build(&headless.name, &headless.labels, &headless.annotations),
             families: &headless.families,
             pod_management_policy: match set.formation {

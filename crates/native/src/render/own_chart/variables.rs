@@ -7,7 +7,6 @@ use std::sync::LazyLock;
 
 use rqchart_core::internal::{CUSTOM, kinds};
 use rqchart_core::release::{ApiVersions, ChartInfo, KubeVersion};
-use rqchart_core::settings::Text;
 use rqchart_core::topology::Topology;
 use serde::Serialize;
 use tera::Value;
@@ -40,7 +39,7 @@ struct Database<'a> {
     url: Option<String>,
     host: Option<String>,
     port: Option<i64>,
-    /// The name of the Secret in `auth.existingSecret`.
+    /// The name of the Secret of `auth.generate` or `auth.existingSecret`.
     users_secret: Option<&'a str>,
     /// The passwords of `auth.users`, by the user's name.
     passwords: BTreeMap<&'a str, &'a str>,
@@ -76,7 +75,7 @@ fn database(topology: &Topology) -> Database<'_> {
         url: host.as_ref().zip(port).map(|(host, port)| format!("{scheme}://{host}:{port}")),
         host,
         port,
-        users_secret: auth.existing_secret.as_ref().map(Text::as_str),
+        users_secret: topology.access.external_users.as_deref(),
         passwords: auth.users.iter().map(|user| (user.username.as_str(), user.password.as_str())).collect(),
     }
 }

@@ -68,6 +68,7 @@ impl Run<'_> {
             if let Some(reason) = closure.filter(|_| is_for_clients(object, &sets)) {
                 gate.close_in(&mut sent, reason);
             }
+            self.keep_clients(object, &mut sent).await?;
             let apply = || self.cluster.options.retry(|| self.apply_object(&guard, object, &sent));
             let mut applied = apply().await;
             if applied.is_err() && self.objects().iter().any(|it| defines(it, object)) {
@@ -117,7 +118,12 @@ impl Run<'_> {
         self.journal.kept.iter().find(|kept| object.is_kind("StatefulSet") && ObjectView(kept).name() == object.name)
     }
 
-    pub(super) async fn apply_object(&self, guard: &Guard, object: &Manifest, sent: &Value) -> Result<()> {
+    pub(in crate::act::apply) async fn apply_object(
+        &self,
+        guard: &Guard,
+        object: &Manifest,
+        sent: &Value,
+    ) -> Result<()> {
         // Its CustomResourceDefinition may have been applied a moment ago.
         let objects =
             self.cluster.api.like(object).await?.ok_or_else(|| Error::failed("the cluster doesn't have this kind"))?;

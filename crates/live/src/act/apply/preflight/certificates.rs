@@ -50,7 +50,9 @@ impl Cluster {
             for Flaw { kind, message, next } in all.filter(|flaw| reported.insert(flaw.message.clone())) {
                 match kind {
                     // A repair during an outage must not wait for another one.
-                    FlawKind::Expired | FlawKind::Name if !change.kind.works_during_outage() => {
+                    FlawKind::Expired | FlawKind::Name | FlawKind::NotForClients
+                        if !change.kind.works_during_outage() =>
+                    {
                         found.add(CERTIFICATE_INVALID, format!("{message}.\n  next: {next}"));
                     }
                     FlawKind::Domain => found.warnings.push(format!(

@@ -49,6 +49,8 @@ impl Cluster {
         }
         let mut needed = requirements::find(&objects);
         needed.retain(|requirement| KINDS.contains(&requirement.kind.as_str()) && !change.plan.objects.is_empty());
+        // The decision creates these, or has refused the change.
+        needed.retain(|requirement| !requirement.is_generated || change.kind.leaves_database());
         let read = join_all(needed.iter().map(|Requirement { kind, name, .. }| async move {
             let version = kinds::find(kind).map_or_else(|| "cert-manager.io/v1".to_owned(), api_version);
             let Some(objects) = self.api.kind(&version, kind).await? else { return Ok(None) };

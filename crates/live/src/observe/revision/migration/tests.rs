@@ -42,7 +42,16 @@ fn job(name: &str) -> Value {
 #[test]
 fn every_key_and_action_is_written_as_it_was_read() {
     let text = include_str!("every_key.json").replace('\n', "");
-    assert_eq!(write(&read(&text)), text);
+    let old = r#""values":{"replicas":1},"presets":["production"]"#;
+    let new = r#""values":{"replicas":1,"auth":{"openTo":"all"}},"defaults":1,"presets":["three-nodes"]"#;
+    assert_eq!(write(&read(&text)), text.replace(old, new));
+}
+
+#[test]
+fn only_a_revision_from_before_the_safe_defaults_gets_more_values() {
+    let values = json!({ "auth": { "existingSecret": "users" }, "tls": { "node": { "secretName": "tls" } } });
+    assert_eq!(read_edited(|it| it["values"] = values.clone()).values["tls"]["node"]["mutual"], false);
+    assert_eq!(read_edited(|it| (it["values"], it["defaults"]) = (values.clone(), 1.into())).values, values);
 }
 
 #[test]
@@ -117,7 +126,7 @@ fn a_deleted_custom_resource_gets_the_group_of_the_previous_state() {
 fn a_secret_of_the_first_release_is_read() {
     let revision = migrate(secret::read(&manifest(include_str!("killed_apply.json").parse().unwrap())).unwrap(), &[]);
     assert_eq!((revision.number, revision.status), (2, RevisionStatus::Unfinished));
-    assert_eq!(revision.values, json!({ "replicas": 1, "formation": "parallel" }));
+    assert_eq!(revision.values, json!({ "replicas": 1, "formation": "parallel", "auth": { "openTo": "all" } }));
     assert_eq!(revision.objects().len(), 6);
     let journal = revision.journal.unwrap();
     assert_eq!((journal.done, journal.steps.len(), journal.previous.len()), (2, 7, 7));

@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use rqchart_core::internal::rqlited::{Flag, is_true};
 use rqchart_core::internal::rules::is_reserved_argument;
 use rqchart_core::internal::topology::{MEMBER_USER, flag_name};
-use rqchart_core::plan::ConsequenceKind::{AuthChange, ClientTlsChange, NodeTlsChange, RowsDiverge, UnsupportedChange};
+use rqchart_core::plan::ConsequenceKind::{
+    AuthChange, ClientTlsChange, MutualNodeTls, NodeTlsChange, RowsDiverge, UnsupportedChange,
+};
 use rqchart_core::settings::Duration;
 use serde_json::Value;
 
@@ -108,6 +110,7 @@ pub(super) fn tls(field: &Field<'_>) -> Effect {
         }
         [true, false] => unprotected(format!("the certificates of {peers} are no longer checked with {}", field.key)),
         _ if is_client => rule![ClientTlsChange],
+        _ if field.key == "-node-verify-client" => rule![NodeTlsChange, MutualNodeTls],
         _ => rule![NodeTlsChange],
     }
 }

@@ -1,10 +1,12 @@
 //! Judges network policies by the connections that they allow.
 
+use rqchart_core::internal::opt_outs::OPEN_TO_ALL;
 use rqchart_core::internal::topology::HTTP_PORT;
-use rqchart_core::plan::ConsequenceKind::Exposed;
+use rqchart_core::plan::ConsequenceKind::{Exposed, LockedOut};
 
 use super::{Effect, Field, harmless_if, unprotected};
-use crate::objects::views::{ContainerView, PodView, item_set};
+use crate::Manifest;
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView, item_set};
 use crate::plan::read::network::{Grant, grants};
 
 /// Returns the grants that only the old rules have, and those that only the new ones have.
@@ -28,7 +30,15 @@ pub(super) fn ingress(field: &Field<'_>) -> Effect {
         return unprotected("more peers may reach Raft's port, which has no passwords");
     }
     if added.iter().any(|grant| !grant.names_pods()) {
-        return Effect::Loss(Exposed, "the database accepts connections from more addresses".to_owned());
+        return Effect::Loss(Exposed, more_addresses(field).to_owned());
+    }
+    if removed.iter().any(|grant| grant.is_for_all_clients()) && admits_only_namespace(field) {
+        let message = format!(
+            "pods of other namespaces, and clients outside of the cluster, can no longer connect. To admit some of them, list all \
+             clients in networkPolicy.clients. To admit everybody as before, add this to the values: {}",
+            OPEN_TO_ALL.line()
+        );
+        return Effect::Loss(LockedOut, message);
     }
     let containers = field.selected_sets().into_iter().map(PodView::template_of).flat_map(PodView::all_containers);
     let ports: Vec<_> = containers.flat_map(ContainerView::port_numbers).collect();
@@ -36,6 +46,26 @@ pub(super) fn ingress(field: &Field<'_>) -> Effect {
         let is_closed = grant.other_port().is_some_and(|port| !ports.contains(&port));
         is_closed || grant.is_for_nodes(field.manifest, old) && !grant.is_for_nodes(field.manifest, new)
     }))
+}
+
+/// The policy changes at once, but the pods ask for passwords only after their restart.
+fn more_addresses(field: &Field<'_>) -> &'static str {
+    let has_users = |set: &Manifest| set.as_set().rqlite_container().flag("auth").is_some();
+    let gets_users =
+        |set: &Manifest| has_users(set) && field.old_object(&set.kind, &set.name).is_some_and(|old| !has_users(old));
+    if field.selected_sets().into_iter().any(gets_users) {
+        "the database accepts connections from more addresses. rqchart apply waits with that until all pods ask for a password. With \
+         another tool, set auth.openTo to namespace for this change"
+    } else {
+        "the database accepts connections from more addresses"
+    }
+}
+
+/// Whether the new rules open the HTTP port to the whole namespace, and to nobody outside of it.
+fn admits_only_namespace(field: &Field<'_>) -> bool {
+    let mut clients = grants(field.values()[1], "from");
+    clients.retain(|_, grant| grant.port() == Some(HTTP_PORT.into()));
+    clients.values().all(|grant| grant.is_inside_namespace()) && clients.values().any(|grant| grant.is_for_namespace())
 }
 
 pub(super) fn egress(field: &Field<'_>) -> Effect {

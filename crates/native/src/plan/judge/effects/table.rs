@@ -48,7 +48,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("Service", "metadata annotations *internal*|*load-balancer-scheme|*load-balancer-type", By(network::internal_balancer)),
     ("Ingress", "metadata annotations *whitelist-source-range|*allowlist-source-range", By(network::allowed_addresses)),
     ("ConfigMap", "metadata labels grafana_dashboard", HARMLESS),
-    ("StatefulSet", "metadata annotations rqchart/paused", HARMLESS),
+    ("StatefulSet", "metadata annotations rqchart/paused|rqchart/generated-secrets", HARMLESS),
     ("*", "metadata labels|annotations *", By(metadata::inert_key)),
     ("*", "pod metadata labels *", By(metadata::pod_label)),
     ("*", "pod metadata annotations rqchart/auth-checksum", By(files::users_are_visible)),

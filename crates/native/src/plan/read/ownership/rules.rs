@@ -6,6 +6,7 @@ use rqchart_core::internal::plan::HasKind as _;
 use super::database::Database;
 use super::{Neighbour, OWNER, Ownership, REVISION_OF, Standing, is_same};
 use crate::Manifest;
+use crate::generated_secrets::GENERATED_FOR;
 use crate::objects::ManifestExt as _;
 use crate::objects::used_objects;
 use crate::objects::views::ObjectExt as _;
@@ -41,8 +42,8 @@ impl Ownership {
         if let Some(standing) = self.judge_by_set(object).or_else(|| self.judge_by_mark(object)) {
             return standing;
         }
-        if let Some(release) = object.label(REVISION_OF).filter(|_| object.is_kind("Secret") && self.is_inside(object))
-        {
+        let own_label = object.label(REVISION_OF).or(object.label(GENERATED_FOR));
+        if let Some(release) = own_label.filter(|_| object.is_kind("Secret") && self.is_inside(object)) {
             return if release == self.release { Standing::Own } else { belongs_to(&format!("the release {release}")) };
         }
         if let Some(release) = object.application_of().filter(|_| self.is_inside(object)) {
