@@ -16,7 +16,8 @@ use crate::attempt::{Attempt, judge, loads_backup};
 use crate::generator::RELEASE;
 use crate::report::Ending;
 
-const RISKS: &str = "data-lost,becomes-ephemeral,rows-diverge,data-left-behind,addresses-change,cluster-removed";
+const RISKS: &str =
+    "data-lost,becomes-ephemeral,rows-diverge,data-left-behind,addresses-change,cluster-removed,no-password,locked-out";
 /// The times from the start of a step to the kill, in milliseconds. A step that ends sooner is killed at its end.
 const DELAYS: [u64; 5] = [150, 2500, 40, 700, 8000];
 

@@ -62,7 +62,9 @@ impl Release {
         let (formation, class) = (release.formation(), if release.is_zonal { "zonal" } else { "standard" });
         let values =
             format!("replicas=3,formation={formation},storage.storageClassName={class},storage.size={MEBIBYTES}Mi");
-        let output = log.run(&format!("rqchart apply {RELEASE} -n {name} -f values.yaml --set {values} --yes"))?;
+        let output = log.run(&format!(
+            "rqchart apply {RELEASE} -n {name} -f values.yaml --set {values} --yes --allow no-password"
+        ))?;
         require(output.code == 0, || format!("{release} wasn't installed:\n{}{}", output.stdout, output.stderr))?;
         eventually(SETTLING, || release.client().create_table(&release.writer))?;
         release.wait_until_whole()?;

@@ -104,7 +104,9 @@ pub fn lesser_flaws(release: &Release) -> Outcome {
     release.ok(APPLY)?;
     while_writing(release, || {
         issue_with(release, "usages", json!(["server auth"]))?;
-        warn_and_repair("lacks the usage clientAuth")?;
+        release.expect(&format!("{RESTART} --dry-run"), 1, &["[certificate-invalid]"])?;
+        replace_as_advised(release, "certificate-invalid", "lacks the usage clientAuth")?;
+        wait_until_settled(release)?;
         issue_with(release, "dnsNames", json!(["*.rqdb-headless.default.svc.example.org", "rqdb-client"]))?;
         warn_and_repair("svc.cluster.local, by which the pods call each other")?;
         let mut foreign = Credentials::make(&release.namespace.name)?.issue(&certificate("tls"), false)?;

@@ -86,14 +86,14 @@ pub fn from_a_deleted_namespace(release: &Release) -> Outcome {
     release.ok(&format!("{NO_LOGIN}; {}", unattended(line_after(&status, "by its rows: ")?)))?;
     expect_rows(release, "$NAMESPACE", 1001)?;
 
-    release
-        .ok("kubectl get secret rqdb-users -o yaml | grep -vE '^  (namespace|uid|resourceVersion):' >address.yaml")?;
     let clone = || {
         let output = follow(release, "## Clone a release")?;
         require(!output.contains("another release"), || output.clone())?;
-        // With a copy of the users' Secret, the clone's applications would reach the original.
+        // A copy of the users' Secret has this address, with which the clone's applications would reach the original.
         let status = format!("{NO_LOGIN}; rqchart status -n $NAMESPACE-staging");
-        release.ok("kubectl replace -n $NAMESPACE-staging -f address.yaml")?;
+        release.ok(
+            r#"kubectl patch secret rqdb-users -n $NAMESPACE-staging -p "stringData: {address: 'http://rqdb-client.$NAMESPACE.svc:4001'}""#,
+        )?;
         let dry_run = format!("{NO_LOGIN}; rqchart apply rqdb -n $NAMESPACE-staging --reuse-values --dry-run");
         release.expect(&dry_run, 0, &["which is another release"])?;
         let problem = release.expect(&status, 0, &["[foreign-address]"])?;

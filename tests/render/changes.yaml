@@ -174,7 +174,7 @@ changes:
   - {is: new-warning unknown-effect, says: HTTP port, edit: [[StatefulSet/a, RQLITED/ports/0/containerPort, 4003]]}
   - {is: port-change, edit: [[Service/a-client, /spec/ports/0/port, 80]]}
   - {is: unknown-effect, new: {services: {client: {internalTrafficPolicy: Local}}}}
-  - {is: exposed, new: {services: {client: {type: NodePort}}}}
+  - {is: exposed, both: {auth: {openTo: all}}, new: {services: {client: {type: NodePort}}}}
   - {is: exposed, new: {services: {client: {externalIPs: [192.0.2.1]}}}}
   - {is: exposed, new: {services: {perPod: {enabled: true, type: LoadBalancer}}}}
   - {is: exposed, both: *balancer, old: {services: {client: {loadBalancerSourceRanges: [10.0.0.0/8]}}}}

@@ -21,7 +21,8 @@ use crate::workloads;
 pub const BACKUP: &str = "rqdb-20200101T000000Z.sqlite";
 /// With so little memory, a database of 600 kB is too large for the Raft log.
 pub const SMALL_MEMORY: &str = "--set resources.limits.memory=16Mi,resources.requests.memory=16Mi";
-const VALUES: &str = "backup.scheduled.schedule=@yearly,backup.scheduled.volume.existingClaim=backups,auth.openTo=namespace";
+const VALUES: &str =
+    "backup.scheduled.schedule=@yearly,backup.scheduled.volume.existingClaim=backups,auth.openTo=namespace";
 
 /// The output of a command that has failed.
 pub struct Failure(pub String);

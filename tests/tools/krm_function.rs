@@ -62,7 +62,7 @@ fn manifests_in_files_are_replaced_by_the_next_run() {
     let other = "# mine\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: other # keep\n";
     fs::write(path("other.yaml"), other).unwrap();
     edit("  annotations:\n", "  annotations:\n    config.kubernetes.io/local-config: \"true\"\n");
-    edit("replicas: 5", "replicas: 5, ingress: {hosts: [{host: db.example.com}]}");
+    edit("replicas: 5", "replicas: 5, auth: {openTo: all}, ingress: {hosts: [{host: db.example.com}]}");
 
     stdout(&run());
     let ingress = path("db/ingress_rqdb.yaml");

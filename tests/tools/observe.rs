@@ -113,7 +113,7 @@ fn every_metric_has_a_value_with_users_and_tls() {
     ];
     let Some(node) = Rqlited::start(&secrets(&credentials), &options) else { return };
     let mut values = secured_values();
-    values["metrics"] = json!({ "exporter": { "enabled": true } });
+    values["metrics"] = json!({ "exporter": { "enabled": true, "allowAnyScraper": true } });
     let manifests = render(&values);
     let config = object(&manifests, "ConfigMap", "rqdb-metrics")["data"]["config.yml"].as_str().unwrap().to_owned();
     let folder = node.folder().to_str().unwrap();

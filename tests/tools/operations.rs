@@ -51,7 +51,11 @@ fn operations_that_fail_in_the_middle_lose_nothing_and_can_be_finished() {
     let (old, new) = (release.database("old.sqlite", 1), release.database("new.sqlite", 5 << 20));
     release.proxy.rules().has_mock_pods = true;
     release.proxy.pods().disks.insert("rqdb-0".to_owned(), old.clone());
-    release.expect("apply rqdb --yes --set resources.limits.memory=128Mi,resources.requests.memory=128Mi", 0, &[]);
+    release.expect(
+        "apply rqdb --yes --set auth.openTo=namespace,resources.limits.memory=128Mi,resources.requests.memory=128Mi",
+        0,
+        &[],
+    );
 
     release.expect(
         "apply rqdb --yes --reuse-values --set image.tag=missing --timeout 30",

@@ -288,8 +288,7 @@ fn a_revision_keeps_its_chart_and_knows_its_line() {
     let rqchart = |line: &str, code, texts: &[&str]| {
         user.expect(&format!("KUBECONFIG={kubeconfig} rqchart {line} -n named-chart"), code, texts)
     };
-    let apply =
-        "apply shop -f db/shop.yaml --yes --create-namespace --allow no-node,hard-anti-affinity,node-for-each-pod";
+    let apply = "apply shop -f db/shop.yaml --yes --create-namespace --allow no-password,no-node,hard-anti-affinity,node-for-each-pod";
     let values = |line: &str| user.write("db/shop.yaml", &format!("{line}\npaused: true\nformation: parallel\n"));
     let digest = user.push("1.0.0", &registry.host, "--plain-http");
     let source = format!("oci://{}/charts/shop:1.0.0", registry.host);

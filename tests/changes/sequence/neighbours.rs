@@ -34,7 +34,9 @@ impl Neighbours {
         fs::write(session.folder.join("neighbour.json"), values(namespace, has_store).to_string())?;
         session.namespace.send("create", &product())?;
         let apply = |name: &str, namespace: &str, flags: &str| {
-            session.ok(&format!("rqchart apply {name} -n {namespace} -f neighbour.json --yes {flags}")).map(drop)
+            session
+                .ok(&format!("rqchart apply {name} -n {namespace} -f neighbour.json --yes --allow no-password {flags}"))
+                .map(drop)
         };
         let original = sequence.number.is_multiple_of(4).then(|| stores::namespace(format!("{namespace}-original")));
         let original = original.transpose()?;

@@ -14,7 +14,7 @@ use crate::generator::sequences::{Command, MISSING_IMAGE, PAUSE, Setup};
 use crate::report::Ending;
 
 /// The ids of `--allow` that a sequence accepts. Others stand for a cluster that doesn't work afterwards.
-const RISKS: [&str; 3] = ["data-lost", "becomes-ephemeral", "rows-diverge"];
+const RISKS: [&str; 5] = ["data-lost", "becomes-ephemeral", "rows-diverge", "no-password", "locked-out"];
 
 /// How a command has ended, and why.
 type Judged = Outcome<(Ending, String)>;

@@ -63,6 +63,7 @@ pub struct Credentials {
 #[expect(dead_code, reason = "some fields are only accepted")]
 struct CertificateSpec {
     secret_name: String,
+    common_name: Option<String>,
     dns_names: Vec<String>,
     #[serde(default)]
     usages: Vec<String>,
@@ -89,7 +90,8 @@ impl Credentials {
     pub fn make(namespace: &str) -> Outcome<Self> {
         let (issuer, authority) = make_authority().map_err(Failure::new)?;
         let usages = [ExtendedKeyUsagePurpose::ClientAuth];
-        let identity = make_identity(&issuer, &authority, &BTreeSet::new(), &usages, false).map_err(Failure::new)?;
+        let identity =
+            make_identity(&issuer, &authority, None, &BTreeSet::new(), &usages, false).map_err(Failure::new)?;
         let client = Client::with_tls(Tls::mutual(&identity, CLIENT_SERVICE)?).as_user(DRILL.name, DRILL.password);
         Ok(Self { issuer, authority, namespace: namespace.to_owned(), identity, client })
     }
@@ -129,7 +131,8 @@ impl Credentials {
             other => Err(Failure::new(format!("certificates for {other:?} are not supported here"))),
         };
         let usages = spec.usages.iter().map(usage).collect::<Outcome<Vec<_>>>()?;
-        let identity = make_identity(&self.issuer, &self.authority, &names.collect(), &usages, is_expired)
+        let common_name = spec.common_name.as_deref();
+        let identity = make_identity(&self.issuer, &self.authority, common_name, &names.collect(), &usages, is_expired)
             .map_err(Failure::new)?;
         let Identity { certificate, key, authority } = identity;
         Ok(secret(&spec.secret_name, &json!({"tls.crt": certificate, "tls.key": key, "ca.crt": authority})))
@@ -184,12 +187,16 @@ fn make_authority() -> Result<(Issuer<'static, KeyPair>, String), rcgen::Error> 
 fn make_identity(
     issuer: &Issuer<'_, KeyPair>,
     authority: &str,
+    common_name: Option<&str>,
     names: &BTreeSet<String>,
     usages: &[ExtendedKeyUsagePurpose],
     is_expired: bool,
 ) -> Result<Identity, rcgen::Error> {
     let mut params = CertificateParams::new(names.iter().cloned().collect::<Vec<_>>())?;
     params.distinguished_name = DistinguishedName::new();
+    if let Some(name) = common_name {
+        params.distinguished_name.push(DnType::CommonName, name);
+    }
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = usages.to_vec();
     if is_expired {

@@ -149,7 +149,7 @@ function SwitchFields({ toggle, hasFindings }: { toggle: Switch; hasFindings: bo
   const isEdited = useComputed(() => [...focusedSettings.value].some(({ path }) => paths.some((top) => isWithin(path, top)))).value;
   const shown = isChecked || isEdited ? (settings?.(allValues.value) ?? {}) : {};
   const about = useComputed(() => toggle.aboutFor?.(allValues.value) ?? toggle.about).value;
-  const needs = toggle.needsNothing === true ? "" : (featureNamed(features[0])?.needs ?? "");
+  const needs = featureNamed(features[0])?.needs ?? "";
   // The browser changes the element at once. After a refused edit it must be drawn again.
   void fieldResets.value;
   return (

@@ -63,29 +63,26 @@ const NODE_NAME = "rqlite-node";
 const canCheckName = (values: Json): boolean => valueAt(values, "/tls/node/mutual") !== false && !/^v?(\d|10\.[01])\./.test(String(valueAt(values, "/image/tag")));
 const hasProposedName = (values: Json): boolean => isFilled(values, NODE_ISSUER) && valueAt(values, COMMON_NAME) === NODE_NAME;
 
-export const NODE_TLS: Switch = {
-  ...tls("node", nodeTls, [
-    {
-      ...certificate.generated,
-      isGiven: (values) => isFilled(values, GENERATE),
-      changes: (values) => [
-        { path: GENERATE, value: true },
-        ...remove(values, ...["secretName", "caSecretName", "issuer", "commonName", "serverName"].map((key) => `/tls/node/${key}`)),
-      ],
-    },
-    {
-      ...certificate.issuer,
-      isGiven: (values) => isFilled(values, NODE_ISSUER),
-      changes: (values) => [...withIssuer(values, "node"), ...(canCheckName(values) ? provide(values, COMMON_NAME, NODE_NAME) : []), ...remove(values, GENERATE)],
-    },
-    {
-      ...certificate.secret,
-      isGiven: (values) => !isFilled(values, NODE_ISSUER) && !isFilled(values, GENERATE),
-      changes: (values) => [...withSecret(values, "node"), ...remove(values, GENERATE, ...(hasProposedName(values) ? [COMMON_NAME] : []))],
-    },
-  ]),
-  needsNothing: true,
-};
+export const NODE_TLS = tls("node", nodeTls, [
+  {
+    ...certificate.generated,
+    isGiven: (values) => isFilled(values, GENERATE),
+    changes: (values) => [
+      { path: GENERATE, value: true },
+      ...remove(values, ...["secretName", "caSecretName", "issuer", "commonName", "serverName"].map((key) => `/tls/node/${key}`)),
+    ],
+  },
+  {
+    ...certificate.issuer,
+    isGiven: (values) => isFilled(values, NODE_ISSUER),
+    changes: (values) => [...withIssuer(values, "node"), ...(canCheckName(values) ? provide(values, COMMON_NAME, NODE_NAME) : []), ...remove(values, GENERATE)],
+  },
+  {
+    ...certificate.secret,
+    isGiven: (values) => !isFilled(values, NODE_ISSUER) && !isFilled(values, GENERATE),
+    changes: (values) => [...withSecret(values, "node"), ...remove(values, GENERATE, ...(hasProposedName(values) ? [COMMON_NAME] : []))],
+  },
+]);
 
 const SCRAPERS = "/metrics/exporter/scrapers";
 /** kube-prometheus-stack only finds objects with the name of its Helm release in this label. */

@@ -42,8 +42,6 @@ export interface Switch {
   about: string;
   /** Returns a text that replaces `about` for some values. */
   aboutFor?: (values: Json) => string | undefined;
-  /** Whether it works without the things that its feature usually needs. */
-  needsNothing?: boolean;
   /** It is on if the values have one of these features. */
   features: readonly [string, ...string[]];
   /** The settings that it writes, and removes again. */

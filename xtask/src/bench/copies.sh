@@ -31,7 +31,7 @@ measure() {
 sqlite3 "$folder/rows" "CREATE TABLE t (id INTEGER PRIMARY KEY, name TEXT, body BLOB);
   INSERT INTO t SELECT value, hex(randomblob(8)), randomblob(980) FROM generate_series(1, $rows); CREATE INDEX i ON t (name)"
 # One pod loads the rows sooner than three.
-rqchart apply --set replicas=1 --set storage.size=4Gi --yes >&2
+rqchart apply --set replicas=1,auth.openTo=namespace --set storage.size=4Gi --yes >&2
 rqchart restore --from "$folder/rows" --save-as "$folder/copy" --yes >&2
 rqchart apply --reuse-values --set replicas=3 --yes >&2
 exec 3< <(exec kubectl port-forward -n "$namespace" rqdb-0 :4001)

@@ -8,6 +8,7 @@
 //! them complete.
 
 mod moves;
+mod private;
 
 use std::fs;
 use std::io::{self, Write};
@@ -17,7 +18,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use tempfile::TempDir;
 
-use super::secrets::has_secret;
 use crate::failure::Failure;
 use moves::{Folders, Moves};
 
@@ -68,13 +68,13 @@ impl Staging {
     pub(crate) fn write(&self, name: &str, bytes: &[u8]) -> Result<(), Failure> {
         self.check_interrupts()?;
         let target = self.dir.join(name);
-        let is_private = has_secret(name, bytes);
-        if fs::read(&target).is_ok_and(|present| present == bytes) && !(is_private && is_shared(&target)) {
+        let is_private = private::has_secret(name, bytes);
+        if fs::read(&target).is_ok_and(|present| present == bytes) && !(is_private && private::is_shared(&target)) {
             return Ok(());
         }
         let number = self.add(Change { name: name.to_owned(), is_removal: false });
         let staged = self.staged(number);
-        let written = if is_private { stage_private(&staged, bytes) } else { stage(&staged, bytes, &target) };
+        let written = if is_private { private::write(&staged, bytes) } else { stage(&staged, bytes, &target) };
         written.map_err(|error| Failure::io("write", &target, &error))
     }
 
@@ -211,25 +211,6 @@ fn lock(dir: &Path) -> Option<fs::File> {
 #[cfg(not(unix))]
 fn lock(_: &Path) -> Option<fs::File> {
     None
-}
-
-/// Writes a file with the mode 600.
-fn stage_private(staged: &Path, bytes: &[u8]) -> io::Result<()> {
-    let mut options = fs::File::options();
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    options.write(true).create_new(true).open(staged)?.write_all(bytes)
-}
-
-/// Whether others than its owner have a permission for a file.
-#[cfg(unix)]
-fn is_shared(file: &Path) -> bool {
-    fs::metadata(file).is_ok_and(|it| std::os::unix::fs::MetadataExt::mode(&it) & 0o077 != 0)
-}
-
-#[cfg(not(unix))]
-fn is_shared(_: &Path) -> bool {
-    false
 }
 
 /// Writes a file that will replace `target`, with the permissions of `target`.

@@ -140,6 +140,7 @@ fn a_package_has_one_folder_with_readable_files() {
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/seed-local-volumes.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/seed.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/single-node.yaml
+    -rw-r--r-- 0/0 1970-01-01 rqlite/examples/three-nodes.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/three-zones.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/users-and-tls.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/alive.sh
@@ -160,6 +161,7 @@ fn a_package_has_one_folder_with_readable_files() {
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/start.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/store.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/upload.sh
+    -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/users.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/templates/certificates.yaml.tera
     -rw-r--r-- 0/0 1970-01-01 rqlite/templates/configmap-backup.yaml.tera
     -rw-r--r-- 0/0 1970-01-01 rqlite/templates/configmap-cdc.yaml.tera
@@ -218,7 +220,7 @@ fn create_refuses_folders_with_files() {
     file
     used/mine
     $ mkdir empty && rqchart create empty && ls empty
-    Wrote a copy of the built-in chart to empty: 64 files. A copy gets no later fixes, but a chart from --extend does.
+    Wrote a copy of the built-in chart to empty: 66 files. A copy gets no later fixes, but a chart from --extend does.
     To render it: rqchart template rqdb --chart empty
     Chart.yaml
     LICENSE

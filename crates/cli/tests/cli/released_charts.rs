@@ -145,9 +145,8 @@ fn outdated_scripts_get_a_warning_whose_recipe_ends_it() {
     for (commit, archive) in sample(RELEASES) {
         let workdir = unpack(archive);
         let lint = workdir.run("rqchart lint --strict --chart chart");
-        let is_outdated = !["dab6869", "e726374", "3d7f754"].contains(&commit); // none of their scripts has been corrected since
         let has_warning = ["start.sh", "rule: outdated-scripts"].map(|text| lint.to_string().contains(text));
-        assert_eq!((lint.code, has_warning), (is_outdated.into(), [is_outdated; 2]), "{commit}: {lint}");
+        assert_eq!((lint.code, has_warning), (1, [true; 2]), "{commit}: {lint}");
         workdir.run("rqchart template --strict --chart chart").success();
         let create = workdir.run("rqchart create new --extend --from chart");
         // If a copy has the same templates and scripts as the built-in chart, that one is named.
@@ -160,7 +159,7 @@ fn outdated_scripts_get_a_warning_whose_recipe_ends_it() {
         let (forward, back) = (plan("chart new"), plan("new chart"));
         assert!(!forward.contains("outdated-scripts") && !forward.contains("older-scripts"), "{commit}: {forward}");
         let has_warning = ["outdated-scripts", "needs steps [older-scripts]"].map(|text| back.contains(text));
-        assert_eq!(has_warning, [is_outdated; 2], "{commit}: {back}");
+        assert_eq!(has_warning, [true; 2], "{commit}: {back}");
     }
 }
 

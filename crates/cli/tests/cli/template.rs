@@ -155,7 +155,7 @@ fn release_names_and_versions_are_checked() {
         "rqchart template rqdb --kube-version 1.10",
         "rqchart template rqdb --api-versions apps/v1,Gateway",
         "rqchart template rqdb -a apps/v1 --api-versions gateway.networking.k8s.io/v1/TLSRoute \
-            --set gateway.httpRoute.parentRefs[0].name=public",
+            --set gateway.httpRoute.parentRefs[0].name=public,auth.openTo=all",
     ]), @r#"
     $ rqchart template 'My App' -n x_y
     ! error[invalid-name]: the release name "My App" is not a DNS label that starts with a letter
@@ -181,14 +181,9 @@ fn release_names_and_versions_are_checked() {
     $ rqchart template rqdb --api-versions apps/v1,Gateway
     ! error: "Gateway" is not an API version; write one such as apps/v1
     exit 2
-    $ rqchart template rqdb -a apps/v1 --api-versions gateway.networking.k8s.io/v1/TLSRoute --set gateway.httpRoute.parentRefs[0].name=public
-    ! --set:1:9: warning[open-access]: gateway.httpRoute: an HTTPRoute lets anyone who can reach it read and change all data
-    !  1 | gateway.httpRoute.parentRefs[0].name=public
-    !    |         ^^^^^^^^^
-    !   hint: set auth.users or auth.existingSecret
-    !   rule: anonymous-access
+    $ rqchart template rqdb -a apps/v1 --api-versions gateway.networking.k8s.io/v1/TLSRoute --set gateway.httpRoute.parentRefs[0].name=public,auth.openTo=all
     ! --set:1:19: error[api-missing]: gateway.httpRoute.parentRefs: the cluster has no HTTPRoute of gateway.networking.k8s.io/v1, according to --api-versions
-    !  1 | gateway.httpRoute.parentRefs[0].name=public
+    !  1 | gateway.httpRoute.parentRefs[0].name=public,auth.openTo=all
     !    |                   ^^^^^^^^^^
     !   hint: install the Gateway API, or add it to --api-versions
     exit 1

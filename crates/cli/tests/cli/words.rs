@@ -210,11 +210,12 @@ fn every_example_is_listed_and_renders() {
     many-readers            Three voters for writes and an autoscaled pool of two to ten read-only pods
     monitoring              Metrics, alerts and a dashboard, for kube-prometheus-stack with release `prometheus` in namespace `monitoring`
     openshift               For OpenShift, which chooses the user and groups of the pods itself (restricted-v2)
-    production              Three voters on three Linux nodes, which keep working when any one node fails
+    production              Three voters on three Linux nodes, with passwords, mutual TLS between the pods and nightly backups
     s3-backup               A nightly backup in an S3 bucket, which keeps the last 14, and an upload every 15 minutes
     seed                    A StatefulSet `rqdb` with the headless Service `rqlite`, written out so that you can adapt it
     seed-local-volumes      Like `seed`, with PersistentVolumes pv0, pv1, … in /tmp/pv0, /tmp/pv1, … on the node, one for each replica
     single-node             One replica with a volume, for tools and tests that can be down for a while
+    three-nodes             Three voters on three Linux nodes, which keep working when any one node fails
     three-zones             Five voters in three zones, which keep working when any one zone fails
     users-and-tls           Users from a Secret, and mutual TLS for clients and nodes with certificates from cert-manager
     ");
@@ -312,6 +313,7 @@ fn help_and_version_go_to_standard_output() {
 
     Render for other tools:
       template     Render the manifests of a release to standard output
+      secrets      Write the Secrets of auth.generate and tls.node.generate, for kubectl, Helm or GitOps
       export       Write a release as a Helm chart, or a chart as a web configurator
       fn           Render clusters inside kustomize or kpt, as a KRM function
       post-render  Render clusters inside Helm, as a post-renderer

@@ -50,15 +50,11 @@ pub(crate) fn flaws(tls: &PodTls, domain: Option<&str>, now: Timestamp, commands
     flaws.extend(empty.map(|file| flaw(FlawKind::Other, file, "has no certificate in the PEM format".to_owned())));
     let Some(leaf) = chain.bundle.leaf() else { return flaws };
     if tls.is_mutual && !leaf.has_usage(CLIENT_AUTH) {
-        let text = "lacks the usage clientAuth, which the pods need for mutual TLS".to_owned();
-        let mut flaw = flaw(FlawKind::NotForClients, chain, text);
+        let mut text = "lacks the usage clientAuth, which the pods need for mutual TLS".to_owned();
         if tls.side == Side::Node {
-            flaw.next.push_str(&format!(
-                "\n  Or ask for no certificate, with this in the values: {}",
-                ONE_WAY_NODE_TLS.line()
-            ));
+            text.push_str(&format!(". To do without that, add this to the values: {}", ONE_WAY_NODE_TLS.line()));
         }
-        flaws.push(flaw);
+        flaws.push(flaw(FlawKind::NotForClients, chain, text));
     }
     let is_checked = tls.checks_servers || tls.is_mutual;
     let is_foreign = !ca.bundle.is_empty() && chain.bundle.anchors(&ca.bundle).is_some_and(|it| it.is_empty());

@@ -26,8 +26,8 @@ pub(super) fn outdated_scripts(chart: &Chart) -> Option<Finding> {
     let names: Vec<_> = outdated.map(|(name, _)| name).collect();
     names.first()?;
     let message = format!(
-        "the chart has scripts of an older rqchart that have been corrected since, and such corrections can prevent the loss of \
-         rows: {}",
+        "the chart has scripts of an older rqchart that have been corrected since, and such corrections can prevent a leak or the \
+         loss of rows: {}",
         names.join(", ")
     );
     let hint = if chart.extends_built_in() {

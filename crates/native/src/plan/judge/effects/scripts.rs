@@ -26,7 +26,7 @@ pub(super) fn script(field: &Field<'_>) -> Effect {
     let is_outdated = |(name, text): (&String, &Value)| text.as_str().is_some_and(|it| released::is_outdated(name, it));
     if field.manifest.data().iter().any(is_outdated) && old().is_none_or(|old| old > new) {
         let message = "the pods get the scripts of an older rqchart. They lack later corrections, and such corrections can \
-                       prevent the loss of rows";
+                       prevent a leak or the loss of rows";
         return Effect::Loss(OlderScripts, message.to_owned());
     }
     rule![ScriptsChange]
