@@ -85,6 +85,7 @@ pub fn from_a_deployment(release: &Release) -> Outcome {
     let before = fill(release, "deployment/old", 1000)?;
     follow(release, "## Values from manifests")?;
     release.expect("cat values.yaml", 0, &["replicas: 1", "2Gi"])?;
+    release.ok("echo 'auth: { openTo: namespace }' >>values.yaml")?; // as the manual says
     follow(release, "## From a Deployment")?;
     check_same_rows(release, &before)
 }

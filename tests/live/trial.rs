@@ -13,7 +13,7 @@ pub fn passes_and_fails(release: &Release) -> Outcome {
         let now = release.ok(OBJECTS)?;
         if now == before { release.expect_rows(&[1000]) } else { Err(Failure::new(format!("{lines}\nhas left {now}"))) }
     };
-    let outside = "--set backup.scheduled.schedule='0 0 * * *',services.client.type=LoadBalancer,fullnameOverride=rqdb";
+    let outside = "--set backup.scheduled.schedule='0 0 * * *',services.client.type=LoadBalancer,auth.openTo=all,fullnameOverride=rqdb";
     run(
         &format!(
             "rqchart test -f values.yaml {outside} --set 'initSql.text=CREATE TABLE t (a NOT NULL CHECK (a < 0))'"

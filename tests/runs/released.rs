@@ -231,7 +231,9 @@ fn a_released_release_is_repaired_during_an_outage() {
     ] {
         let server = installed(recording);
         let policy = server.get("networkpolicies", "rqdb").unwrap()["spec"].clone();
-        ["rqdb-1", "rqdb-2"].into_iter().for_each(|pod| stop(&server, pod));
+        for pod in ["rqdb-1", "rqdb-2"] {
+            stop(&server, pod);
+        }
         if !deleted.is_empty() {
             server.delete(deleted);
         }

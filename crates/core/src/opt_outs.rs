@@ -130,7 +130,9 @@ impl OptOut {
 
 /// Adds the lines with which values get none of the safe defaults.
 pub fn add_all(values: &mut Value, objects: &[&Value]) {
-    ALL.iter().for_each(|opt_out| opt_out.add_if_it_matters(values, objects));
+    for opt_out in ALL {
+        opt_out.add_if_it_matters(values, objects);
+    }
 }
 
 /// Whether the values let clients read or change the data without a password.

@@ -72,7 +72,9 @@ pub(crate) fn run(args: &TemplateArgs) -> Result<Verdict, Failure> {
     if verdict == Verdict::Findings {
         return Ok(verdict);
     }
-    note.iter().for_each(|note| report::note(note));
+    if let Some(note) = note {
+        report::note(&note);
+    }
     if args.no_hooks {
         hooks::leave_out(&mut rendered.documents);
     } else if args.show_only.is_empty() {

@@ -73,7 +73,7 @@ fn render_accepting(workdir: &Workdir, flags: &str) -> String {
     }
     let errors = first.to_string();
     for (index, rest) in errors.split("add this to the values: ").skip(1).enumerate() {
-        let line = rest.lines().next().unwrap();
+        let line = rest.lines().next().unwrap_or_default();
         assert!(include_str!("../../../../CHANGELOG.md").contains(&format!("`{line}`")), "{line}");
         workdir.write(&format!("accept-{index}.yaml"), line);
         command.push_str(&format!(" -f accept-{index}.yaml"));

@@ -14,7 +14,7 @@ fn production() -> Workdir {
 }
 
 fn read(text: &str) -> Vec<Value> {
-    serde_yaml::Deserializer::from_str(text).map(|document| Value::deserialize(document).unwrap()).collect()
+    serde_yaml::Deserializer::from_str(text).map(|document| Value::deserialize(document).expect("it is YAML")).collect()
 }
 
 #[test]

@@ -177,7 +177,7 @@ fn access_flags(line: &mut CommandLine, tls: &Tls, access: &Access) {
     }
     match &tls.node {
         Some(node) if node.generate => {
-            line.flag("/tls/node/generate", "node-verify-server-name", Some(NODE_SERVER_NAME))
+            line.flag("/tls/node/generate", "node-verify-server-name", Some(NODE_SERVER_NAME));
         }
         Some(node) => line.flag("/tls/node/serverName", "node-verify-server-name", node.server_name.as_ref()),
         None => {}

@@ -106,7 +106,7 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
     let (new_secrets, lost_secrets) =
         if kind.leaves_database() { Default::default() } else { new_secrets::decide(&facts) };
 
-    let mut change = Change { leftovers, kind, application, new_secrets, ..Change::new(plan, desired, options, facts) };
+    let mut change = Change { new_secrets, leftovers, kind, application, ..Change::new(plan, desired, options, facts) };
     change.warnings.extend(warnings);
     change.refuse(no_password.into_iter().chain(incomplete_users).chain(lost_secrets));
     change.refuse(paused);

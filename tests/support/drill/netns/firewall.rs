@@ -58,6 +58,7 @@ struct Peer {
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct Selector {
+    #[serde(default)]
     match_labels: Labels,
 }
 

@@ -62,7 +62,9 @@ fn read_generated(draft: &mut Draft, content: Generated) {
         Generated::Users => &["/auth/existingSecret"],
         Generated::NodeCertificate => &["/tls/node/secretName", "/tls/node/serverName"],
     };
-    replaced.iter().for_each(|path| drop(remove(&mut draft.0, path)));
+    for path in replaced {
+        remove(&mut draft.0, path);
+    }
     draft.set(content.setting(), true);
 }
 
