@@ -7,6 +7,7 @@ values:
   - &users {auth: {probePassword: p, memberPassword: m, users: [*app, {username: b, password: b, permissions: [query]}]}}
   - &shop {podSelector: {matchLabels: {app: shop}}}
   - &clients {networkPolicy: {clients: [*shop]}}
+  - &open {auth: {openTo: all}}
   - &balancer {auth: {existingSecret: users}, services: {client: {type: LoadBalancer}}}
   - &local {storage: {storageClassName: local, localVolumes: {pathPrefix: /mnt/a-}}}
   - &exporter {metrics: {exporter: {enabled: true, allowAnyScraper: true}}}
@@ -107,13 +108,13 @@ changes:
   # Users and TLS
   - {is: safe, both: {membership: {prune: true}}, old: *users, new: {auth: {probePassword: p, memberPassword: m, users: [*app, {username: b, password: b, permissions: [all]}]}}}
   - {is: protection-removed, says: a user is removed, both: *users, new: {auth: {users: [*app]}}}
-  - {is: protection-removed, says: without a password, both: *users, new: {auth: {anonymous: [query]}}}
+  - {is: locked-out protection-removed, says: without a password, both: *users, new: {auth: {anonymous: [query]}}}
   - {is: password-change, says: can't join, both: *users, new: {auth: {memberPassword: other}}}
   - {is: password-change, says: in any order, both: *users, new: {auth: {memberPassword: other, probePassword: another}}}
   - {is: unknown-effect, both: *users, old: {auth: {users: [*app]}}, new: {auth: {users: [{username: app, password: hunter2, permissions: [query]}]}}}
   - {is: unknown-effect, both: *users, edit: [[Secret/a-auth, /stringData/probe-password, hunter2]]}
   - {is: restart-needed unknown-effect, both: *users, edit: [[Secret/a-auth, /stringData/users.json, hunter2]]}
-  - {is: auth-change protection-removed, old: *users}
+  - {is: auth-change locked-out protection-removed, old: *users}
   - {is: protection-removed, old: {auth: {existingSecret: a}}, new: {auth: {existingSecret: b}}}
   - {is: client-tls-change protection-removed, old: {tls: {client: {secretName: a}}}}
   - {is: node-tls-change protection-removed, old: {tls: {node: {issuer: {name: a}}}}}
@@ -174,13 +175,13 @@ changes:
   - {is: new-warning unknown-effect, says: HTTP port, edit: [[StatefulSet/a, RQLITED/ports/0/containerPort, 4003]]}
   - {is: port-change, edit: [[Service/a-client, /spec/ports/0/port, 80]]}
   - {is: unknown-effect, new: {services: {client: {internalTrafficPolicy: Local}}}}
-  - {is: exposed, both: {auth: {openTo: all}}, new: {services: {client: {type: NodePort}}}}
-  - {is: exposed, new: {services: {client: {externalIPs: [192.0.2.1]}}}}
-  - {is: exposed, new: {services: {perPod: {enabled: true, type: LoadBalancer}}}}
+  - {is: exposed, both: *open, new: {services: {client: {type: NodePort}}}}
+  - {is: exposed, both: *open, new: {services: {client: {externalIPs: [192.0.2.1]}}}}
+  - {is: exposed, both: *open, new: {services: {perPod: {enabled: true, type: LoadBalancer}}}}
   - {is: exposed, both: *balancer, old: {services: {client: {loadBalancerSourceRanges: [10.0.0.0/8]}}}}
   - {is: exposed, both: *balancer, old: {services: {client: {annotations: {networking.gke.io/load-balancer-type: Internal}}}}}
-  - {is: exposed, new: {ingress: {hosts: [{host: db.example.com}]}}}
-  - {is: access-change, old: {ingress: {hosts: [{host: db.example.com}]}}}
+  - {is: exposed, both: *open, new: {ingress: {hosts: [{host: db.example.com}]}}}
+  - {is: access-change, both: *open, old: {ingress: {hosts: [{host: db.example.com}]}}}
 
   # Objects of others
   - is: safe

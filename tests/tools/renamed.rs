@@ -55,7 +55,7 @@ fn everything_that_kustomize_breaks_is_found() {
     let manifests = render(
         "tls: { client: { issuer: { name: internal } } }\nservices: { perPod: { enabled: true } }\n\
          membership: { prune: true }\nbackup: { scheduled: { schedule: \"@daily\" } }\n\
-         metrics: { exporter: { enabled: true }, alerts: { enabled: true }, dashboard: { enabled: true } }\n\
+         metrics: { exporter: { enabled: true, allowAnyScraper: true }, alerts: { enabled: true }, dashboard: { enabled: true } }\n\
          gateway: { httpRoute: { parentRefs: [{ name: public }] } }\nauth: { existingSecret: users }\n",
     );
     let prefix = &["Certificate", "CronJob", "Deployment", "HTTPRoute", "PrometheusRule", "Service"][..];

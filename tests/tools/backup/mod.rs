@@ -264,7 +264,7 @@ fn an_empty_database_replaces_no_copy() {
 fn the_last_copy_with_rows_is_held_on_a_volume_and_in_a_store() {
     let Some(rqlited) = or_skip(programs::rqlited()) else { return };
     let store = TempDir::new().unwrap();
-    let remote = json!({ "type": "sftp", "path": "a", "secretName": "a" });
+    let remote = json!({ "type": "sftp", "path": "a", "secretName": "a", "allowAnyHost": true });
     let values = json!({ "backup": { "scheduled": { "schedule": "@daily", "remote": remote } } });
     let Some(mut uploader) = upload::Uploader::for_values(&values) else { return };
     uploader.set("FOLDER", store.path().to_str().unwrap()); // a folder stands for the store

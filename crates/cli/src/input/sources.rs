@@ -174,21 +174,23 @@ impl Sources<'_> {
 
 /// Returns the text of an example that `--preset` takes.
 fn preset(name: &str) -> Result<&'static str, Failure> {
-    let text = example(name)?;
-    if presets().any(|(_, preset)| preset == text) {
-        return Ok(text);
+    match find(name, presets()) {
+        Err(_) if example(name).is_ok() => Err(Failure::new(format!(
+            "the example {name} is no preset, because it needs generated Secrets that manifests don't contain. For three voters on three \
+             nodes without them, write --preset three-nodes. To use the example, start a values file from it: rqchart show examples {name}"
+        ))),
+        found => found,
     }
-    Err(Failure::new(format!(
-        "the example {name} is no preset, because it needs generated Secrets that manifests don't contain. For three voters on three \
-         nodes without them, write --preset three-nodes. To use the example, start a values file from it: rqchart show examples {name}"
-    )))
 }
 
 /// Returns the text of an example.
 pub(crate) fn example(name: &str) -> Result<&'static str, Failure> {
-    let found = examples().find(|(known, _)| *known == name.trim_end_matches(".yaml"));
-    found.map(|(_, text)| text).ok_or_else(|| {
-        let names: Vec<_> = examples().map(|(name, _)| name).collect();
-        Failure::new(format!("there is no example {name:?}; there are {}", names.join(", ")))
-    })
+    find(name, examples())
+}
+
+fn find(name: &str, all: impl Iterator<Item = (&'static str, &'static str)>) -> Result<&'static str, Failure> {
+    let (names, texts): (Vec<_>, Vec<_>) = all.unzip();
+    let index = names.iter().position(|known| *known == name.trim_end_matches(".yaml"));
+    let failure = || Failure::new(format!("there is no example {name:?}; there are {}", names.join(", ")));
+    index.map(|index| texts[index]).ok_or_else(failure)
 }

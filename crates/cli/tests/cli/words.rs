@@ -223,7 +223,8 @@ fn every_example_is_listed_and_renders() {
         let run = workdir.run(&format!("rqchart show examples {name} | rqchart template rqdb -f -"));
         assert!(run.code == 0 && run.stdout().contains("kind: StatefulSet"), "{run}");
         let preset = workdir.run(&format!("rqchart template rqdb --preset {name}"));
-        assert_eq!((preset.code, preset.stdout()), (0, run.stdout()), "{name}");
+        let expected = if name == "production" { (2, "") } else { (0, run.stdout()) };
+        assert_eq!((preset.code, preset.stdout()), expected, "{name}");
     }
     workdir.write("values.yaml", "replicas: 4\n");
     assert_snapshot!(workdir.session(&["rqchart lint --preset three-zones -f values.yaml", "rqchart lint --preset a"]), @r#"
@@ -234,12 +235,12 @@ fn every_example_is_listed_and_renders() {
     !   note: replaces --preset three-zones:3:11
     !   hint: use 3 or 5
     $ rqchart lint --preset a
-    ! error: there is no example "a"; there are azure-backup, development, gitops, gke-autopilot, many-readers, monitoring, openshift, production, s3-backup, seed, seed-local-volumes, single-node, three-zones, users-and-tls
+    ! error: there is no example "a"; there are azure-backup, development, gitops, gke-autopilot, many-readers, monitoring, openshift, s3-backup, seed, seed-local-volumes, single-node, three-nodes, three-zones, users-and-tls
     exit 2
     "#);
     assert_snapshot!(workdir.session(&["rqchart show examples nonsense"]), @r#"
     $ rqchart show examples nonsense
-    ! error: there is no example "nonsense"; there are azure-backup, development, gitops, gke-autopilot, many-readers, monitoring, openshift, production, s3-backup, seed, seed-local-volumes, single-node, three-zones, users-and-tls
+    ! error: there is no example "nonsense"; there are azure-backup, development, gitops, gke-autopilot, many-readers, monitoring, openshift, production, s3-backup, seed, seed-local-volumes, single-node, three-nodes, three-zones, users-and-tls
     exit 2
     "#);
 }
