@@ -92,7 +92,7 @@ test("a refused object leads to its field, and Download's message ends with the 
   await expectText(readiness(page), /^Ready to apply$/);
   await expectCount(page.locator(".notice"), 0);
   await fieldOf(page, "/custom/ingress/backend").fill("db");
-  await page.getByRole("button", { name: "Require a password" }).click();
+  await page.getByRole("button", { name: /^Require a password/ }).click();
   const question = page.getByRole("group", { name: "Does the database need a password?" });
   await expectFocus(question.getByRole("radio", { name: "No" }));
   await page.getByText("But another object exposes the database").waitFor();
