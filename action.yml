@@ -22,8 +22,8 @@ inputs:
     description: Flags for `rqchart review`, such as `--namespace db`
     default: ""
   fail-on:
-    description: The job fails for this verdict and worse ones, and if there is no plan. One of `never`, `steps` and `dangerous`
-    default: never
+    description: The job fails for this verdict and worse ones, and if the new side has no plan. One of `never`, `steps` and `dangerous`
+    default: dangerous
   comment:
     description: Whether the plan becomes a comment. The job then needs the permission `pull-requests` with `write`
     default: "true"

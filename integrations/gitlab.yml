@@ -12,7 +12,7 @@ variables:
   RQCHART_REGISTRIES: "" # from which values may name a chart, such as registry.example.com/charts
   RQCHART_LINT_ARGS: "" # such as --strict --allow even-voters
   RQCHART_PLAN_ARGS: "" # such as --namespace db
-  RQCHART_FAIL_ON: never # or steps, or dangerous: rqchart-plan fails for this verdict and worse ones
+  RQCHART_FAIL_ON: dangerous # or steps, or never: rqchart-plan fails for this verdict and worse ones
 
 .rqchart:
   image: rust:1 # has git, curl and bash; cargo is used if the version has no archive

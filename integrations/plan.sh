@@ -6,7 +6,7 @@
 #   PLAN_ARGS           flags for `rqchart review`
 #   RQCHART_FLEET       the folder of a fleet, which replaces the patterns
 #   RQCHART_REGISTRIES  the registries from which values may name a chart
-#   RQCHART_FAIL_ON     steps or dangerous. Without it, no verdict makes this script fail
+#   RQCHART_FAIL_ON     the verdict from which on this script fails: steps, dangerous (the default) or never
 #   RQCHART_RESULTS     a folder for two more files: `verdict`, and `comment.md`, which fits into a comment
 set -eo pipefail
 # shellcheck source-path=SCRIPTDIR source=boundary.sh
@@ -14,7 +14,7 @@ set -eo pipefail
 
 commit=$1
 shift
-fail_on=${RQCHART_FAIL_ON:-never}
+fail_on=${RQCHART_FAIL_ON:-dangerous}
 results=${RQCHART_RESULTS:-}
 if [ -z "$results" ]; then
     results=$(mktemp -d)

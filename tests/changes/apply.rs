@@ -16,8 +16,9 @@ use crate::attempt::{Attempt, judge, loads_backup};
 use crate::generator::RELEASE;
 use crate::report::Ending;
 
-const RISKS: &str =
-    "data-lost,becomes-ephemeral,rows-diverge,data-left-behind,addresses-change,cluster-removed,no-password,locked-out";
+const RISKS: &str = "data-lost,becomes-ephemeral,rows-diverge,data-left-behind,addresses-change,cluster-removed,no-password,locked-out,users-removed,\
+     client-tls-removed,node-tls-removed,network-policy-removed,scheduled-backups-removed,automatic-backups-removed,\
+     backup-encryption-removed,open-to-outside,application-removed,random-values";
 /// The times from the start of a step to the kill, in milliseconds. A step that ends sooner is killed at its end.
 const DELAYS: [u64; 5] = [150, 2500, 40, 700, 8000];
 

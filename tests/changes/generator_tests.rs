@@ -41,7 +41,10 @@ fn manifests_that_reach_beyond_their_namespace_are_excluded() {
         (json!({ "image": { "tag": "10.2.5" } }), "/image"),
         (json!({ "image": { "pullPolicy": "Always" } }), "/imagePullPolicy"),
         (json!({ "extraVolumes": [{ "name": "a", "hostPath": { "path": "/a" } }] }), "/hostPath"),
-        (json!({ "storage": { "localVolumes": {}, "storageClassName": "local" } }), "PersistentVolume/"),
+        (
+            json!({ "storage": { "localVolumes": { "pathPrefix": "/pv" }, "storageClassName": "local" } }),
+            "PersistentVolume/",
+        ),
     ];
     for (values, expected) in cases {
         let found = excluded::object(&render(&values).unwrap()).unwrap_or_default();

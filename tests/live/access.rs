@@ -234,7 +234,7 @@ pub fn mutual_tls_rolls(release: &Release) -> Outcome {
         release.ok("kubectl rollout status statefulset/rqdb --timeout 8m")?;
         release.expect(&check, 0, &["SSL client : Yes"])?;
 
-        release.ok(&format!("rqchart apply {flags},tls.node.mutual=false --yes"))?;
+        release.ok(&format!("rqchart apply {flags},tls.node.mutual=false --yes --allow node-tls-removed"))?;
         let output =
             release.expect(&format!("rqchart apply {flags} --yes"), 0, &["[mutual-node-tls]", "[rolling-restart]"])?;
         require(!output.contains("Stop all pods"), || output.clone())

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::time::{Duration, Instant};
 
-use rqchart_tests::advice::line_after;
+use rqchart_tests::advice::{line_after, way_on};
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::manual::documented;
 use rqchart_tests::workload::checks::{SETTLING, database_is_whole, eventually, ids, nodes, require};
@@ -102,7 +102,9 @@ pub fn direct_client(release: &Release) -> Outcome {
     let insert = || _ = pod().and_then(|pod| client.insert(pod, writer));
     release.ok("rqchart backup -o copy.sqlite")?;
     repeat_during([insert], Duration::from_millis(300), || {
-        release.expect(&format!("rqchart {RESTORE}"), 0, &["can't be kept away", "Restored"])?;
+        let refusal =
+            release.expect(&format!("rqchart {RESTORE}"), 2, &["[clients-not-kept-away]", "Opening Service"])?;
+        release.expect(way_on(&refusal)?, 0, &["can't be kept away", "Restored"])?;
         release.expect(FOREIGN_KEYS, 2, &["clients are writing", "Opening Service/rqdb-client"])
     })?;
 
@@ -154,9 +156,7 @@ pub fn from_copy(release: &Release) -> Outcome {
 pub fn without_permission(release: &Release) -> Outcome {
     let roles = documented("rbac.md", "## Status, backups and repairs", "yaml").join("---\n");
     let older: Vec<_> = roles.lines().filter(|line| !line.contains("resources: [services]")).collect();
-    for (roles, text) in
-        [(older.join("\n"), "clients aren't kept away"), (roles.clone(), "Closing Service/rqdb-client")]
-    {
+    for (roles, may_close) in [(older.join("\n"), false), (roles.clone(), true)] {
         fs::write(release.path("roles.yaml"), roles)?;
         release.ok("kubectl apply -f roles.yaml; rm -f copy.sqlite; rqchart backup -o copy.sqlite
             kubectl get serviceaccount person || {
@@ -166,7 +166,13 @@ pub fn without_permission(release: &Release) -> Outcome {
               kubectl --kubeconfig limited config set-credentials person --token \"$(kubectl create token person)\"
               kubectl --kubeconfig limited config set-context --current --user person
             }")?;
-        release.wait_for(&format!("rqchart {RESTORE} --kubeconfig limited"), 0, &[text, "Restored"])?;
+        let restore = format!("rqchart {RESTORE} --kubeconfig limited");
+        if may_close {
+            release.wait_for(&restore, 0, &["Closing Service/rqdb-client", "Restored"])?;
+        } else {
+            let refusal = release.wait_for_output(&restore, 2, &["[clients-not-kept-away]"])?;
+            release.expect(way_on(&refusal)?, 0, &["clients aren't kept away", "Restored"])?;
+        }
     }
     Ok(())
 }

@@ -84,17 +84,12 @@ pub fn reused_values(release: &Release) -> Outcome {
     release.expect(&format!("{reuse} --set annotations.c=d"), 0, &["values of revision 1"])?;
     check_has_values(release, "--set annotations.a=b,annotations.c=d")?;
 
-    let first_line =
-        |flags: &str| format!("rqchart apply rqdb --dry-run {flags} >out 2>&1 || :; grep -v ^note: out | head -1");
-    for flags in ["--set annotations.a=b", "-f /dev/null"] {
-        release.expect(&first_line(flags), 0, &["podAnnotations.old", "--reuse-values", "--reset-values"])?;
-    }
+    let dry_run = |flags: &str| format!("rqchart apply rqdb --dry-run {flags}");
+    let texts = ["podAnnotations.old", "--reuse-values", "--reset-values"];
+    release.expect(&dry_run("--set annotations.a=b"), 1, &[&texts[..], &["[dropped-values]"]].concat())?;
+    release.expect(&format!("{} 2>&1 | grep ^warning", dry_run("-f /dev/null")), 0, &texts)?;
     for flags in ["--reset-values", "-f values.yaml"] {
-        release.expect(&format!("{} | grep 'fall back'", first_line(flags)), 1, &[])?;
-    }
-    if !release.is_secured() {
-        let at_terminal = r"printf 'keep\nyes\n' | script -qec 'rqchart apply rqdb --set annotations.a=e' /dev/null";
-        release.expect(at_terminal, 0, &["Type keep", "has revision 3"])?;
+        release.expect(&format!("{} 2>&1 | grep 'fall back'", dry_run(flags)), 1, &[])?;
     }
     check_same(release, PODS, &pods)?;
 
@@ -114,7 +109,7 @@ pub fn refusals(release: &Release) -> Outcome {
         ),
         ("--set antiAffinity.host=hard,replicas=25", &["[no-node]", "each of 25 pods"]),
         ("--set securityContext.allowPrivilegeEscalation=true", &["[rejected]", "violates PodSecurity"]),
-        ("--set storage.ephemeral=true", &["add --allow becomes-ephemeral"]),
+        ("--set storage.ephemeral=true", &["--allow becomes-ephemeral"]),
     ] {
         release.expect(&format!("{APPLY} --yes {flags}"), 1, &[texts, &["Nothing was changed"]].concat())?;
     }
@@ -122,7 +117,7 @@ pub fn refusals(release: &Release) -> Outcome {
     check_same(release, VERSIONS, &before)?;
     release.ok("kubectl patch statefulset rqdb --type=json -p '[{\"op\":\"replace\",\"path\":\"/spec/updateStrategy/type\",\"value\":\"OnDelete\"}]'
         kubectl set image statefulset/rqdb rqlite=localhost/none; kubectl delete pod rqdb-1")?;
-    release.expect(&format!("{APPLY} --yes"), 1, &["add --allow pods-not-ready"])?;
+    release.expect(&format!("{APPLY} --yes"), 1, &["--allow pods-not-ready"])?;
     release.ok(&format!("{APPLY} --yes --allow pods-not-ready"))?;
     check_has_values(release, "")
 }

@@ -131,9 +131,15 @@ pub fn file_of_an_application(release: &Release) -> Outcome {
 pub fn failures_in_a_pipe(release: &Release) -> Outcome {
     let pipe =
         r"printf 'BEGIN;\nDELETE FROM t WHERE id > 10;\nINSERT INTO t VALUES (1, 1);\nCOMMIT;\n' | rqchart shell";
-    release.expect(&format!("{pipe} --bail"), 1, &["UNIQUE", "is undone"])?;
+    for flag in ["", "--bail"] {
+        release.expect(&format!("{pipe} {flag}"), 1, &["UNIQUE", "is undone", "stopped at its first failure"])?;
+        release.expect_rows(&[1000])?;
+    }
+    release.expect(r"printf '.typo\nDELETE FROM t\n' | rqchart shell", 1, &["unknown command"])?;
+    let random = "rqchart shell -c 'DELETE FROM t WHERE id > 10; CREATE TABLE card (code DEFAULT (random()))'";
+    release.expect(random, 2, &["[random-values]", "card.code", "(random()))' --allow random-values"])?;
     release.expect_rows(&[1000])?;
-    release.expect(&format!("{pipe} 2>errors; tail -n 1 errors"), 0, &["1 statement failed"])?;
+    release.expect(&format!("{random} --allow random-values"), 0, &["warning"])?;
     release.expect_rows(&[10])?;
     release.expect("rqchart shell -c 'INSERT INTO t VALUES (0, randomblob(100000000))'", 2, &["randomblob"]).map(drop)
 }
@@ -142,7 +148,7 @@ pub fn transaction_of_another_client(release: &Release) -> Outcome {
     for (end, rows) in [("ROLLBACK", 1000), ("COMMIT", 10)] {
         release.execute("BEGIN; DELETE FROM t WHERE id > 10")?;
         let warning = "another client has left a transaction open";
-        release.expect(r"printf 'BEGIN\nDELETE FROM t\nCOMMIT\n' | rqchart shell", 0, &[warning, "is undone"])?;
+        release.expect(r"printf 'BEGIN\nDELETE FROM t\nCOMMIT\n' | rqchart shell", 1, &[warning, "is undone"])?;
         release.expect("rqchart shell --strict -c 'DELETE FROM t'", 2, &[warning])?;
         release.ok(&format!("rqchart shell rqdb -n $NAMESPACE -c {end}"))?;
         release.expect_rows(&[rows])?;

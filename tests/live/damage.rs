@@ -144,6 +144,18 @@ fn damage_pod(release: &Release, ordinal: usize, damage: Damage, is_silent: bool
     Ok(())
 }
 
+/// A change that loads a backup mustn't give the leader's wrong value to the others.
+pub fn change_keeps_the_right_rows(release: &Release) -> Outcome {
+    fill(release, SCHEMAS[0], 3, false)?;
+    let leader = release.status()?.leader.and_then(|pod| pod.strip_prefix("rqdb-")?.parse().ok());
+    damage_pod(release, leader.ok_or_else(|| Failure::new("no leader"))?, Damage::PlainValue, true)?;
+    let change = "rqchart apply rqdb -f values.yaml --set rqlite.foreignKeys=true --allow rows-diverge --yes";
+    release.expect(change, 0, &["the leader is damaged or outvoted"])?;
+    release
+        .expect("rqchart status --rows; rqchart shell -c 'SELECT note FROM item WHERE id = 123'", 0, &["NOTE-0123"])
+        .map(drop)
+}
+
 fn disks(release: &Release) -> Outcome<BTreeSet<String>> {
     let uids = release.ok("kubectl get pvc -o jsonpath='{.items[*].metadata.uid}'")?;
     Ok(uids.split_whitespace().map(str::to_owned).collect())

@@ -96,7 +96,8 @@ pub fn scheduled_copies(release: &Release) -> Outcome {
     release.ok("rqchart backup --job")?;
     release.wait_for("rqchart status", 0, &["scheduled: ", " ago"])?;
     release.execute("DELETE FROM t")?;
-    release.ok("rqchart restore --from-copy latest --yes")?;
+    // Half of the rows were deleted, so the first backup is held.
+    release.ok("rqchart restore --from-copy latest --yes --allow held-backup")?;
     release.expect_rows(&[500])?;
     release.expect("rqchart backup --from-copy latest -o fetched.sqlite", 0, &["fetched.sqlite is good", "500"])?;
     release.ok("rqchart restore --yes --from-copy $(rqchart backup --list | grep -m 1 -o '^rqdb[^ ]*')")?;

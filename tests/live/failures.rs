@@ -205,7 +205,8 @@ pub fn lost_data(release: &Release, has_store: bool) -> Outcome {
     let let_go = format!("--let-go {good}");
     release.expect("rqchart backup --list", 0, &["held beyond keep", &let_go])?;
     release.expect(STATUS, 0, &["warning[backup-held]", &let_go, &format!("--from-copy {good}")])?;
-    release.expect(RESTORE, 0, &["may lack its rows", &good])?;
+    let refusal = release.expect(RESTORE, 2, &["[held-backup]", "may lack its rows", &good])?;
+    release.ok(rqchart_tests::advice::way_on(&refusal)?)?;
     release.expect_rows(&[0])?;
     release.ok(&format!("rqchart restore --from-copy {good} --yes"))?;
     release.expect_rows(&[1000])?;

@@ -29,7 +29,8 @@ pub fn helm_pipeline(release: &Release) -> Outcome {
 
     release.expect(&upgrade, 0, &["has revision 1"])?;
     release.expect(&format!("{upgrade} --set labels.team=a"), 0, &["has revision 2"])?;
-    release.expect("false | rqchart upgrade rqdb -f - --yes", 0, &["is empty", "reusing", "has revision 2"])?;
+    release.expect("false | rqchart upgrade rqdb -f - --yes", 2, &["is empty"])?;
+    release.expect("rqchart upgrade rqdb --yes", 0, &["reusing", "has revision 2"])?;
     release.expect("rqchart get manifest rqdb | kubectl apply --dry-run=server -f - -o yaml", 0, &["team: a"])?;
     release.expect(&history, 0, &["install", "change"])?;
     release.expect(&rollback, 0, &["has revision 3"])?;

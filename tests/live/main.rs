@@ -20,6 +20,7 @@ mod first_backup;
 mod habits;
 mod health;
 mod like_helm;
+mod losses;
 mod manual;
 mod mistakes;
 mod moves;
@@ -271,6 +272,12 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("manual-git", "{}", manual::recover_through_git)),
     ("open", ("manual-bucket", "{}", manual::start_from_a_bucket)),
     ("open", ("manual-disaster", "{}", disaster::from_a_deleted_namespace)),
+    ("secured", ("losses-left-out", ON_A_VOLUME, losses::each_input_is_left_out)),
+    ("open", ("losses-script", "{}", losses::script_keeps_updates)),
+    ("open", ("losses-script-ephemeral", "{replicas: 1, storage: {ephemeral: true}}", losses::script_keeps_updates)),
+    ("secured", ("losses-newer-rows", "{}", losses::load_is_refused_after_a_write)),
+    ("open", ("losses-outvoted", "{}", damage::change_keeps_the_right_rows)),
+    ("open", ("losses-local-volumes", "{replicas: 1}", losses::local_volumes_need_nodes)),
     ("open", ("production", "{replicas: 1}", access::life_of_production)),
     ("open", ("secrets-lost", "{replicas: 1}", access::lost_secrets)),
     ("open", ("secrets-kubectl", "{replicas: 1}", access::secrets_for_kubectl_and_their_renewal)),
@@ -327,7 +334,7 @@ fn main() -> ExitCode {
                 _ if name.starts_with("room-") => others::growing_class().err(),
                 "others-helm" | "init-helm" | "hooks-helm" => programs::find("HELM", "helm").err(),
                 _ if name.starts_with("like-helm-") => programs::find("HELM", "helm").err(),
-                "production" => access::three_nodes().err(),
+                "production" | "losses-local-volumes" => access::three_nodes().err(),
                 "client-library" => habits::client().err(),
                 "operator" => operator::program().err(),
                 _ => None,

@@ -161,7 +161,7 @@ pub fn uploads_follow_each_load(release: &Release) -> Outcome {
     expect_upload(release, 11)?;
     release.ok(&format!("rqchart template rqdb -n $NAMESPACE {files} --set revision=a >new.yaml"))?;
     release.ok("rqchart plan --from-cluster new.yaml -r rqdb -n $NAMESPACE -o script --fail-on never >plan.sh")?;
-    release.ok(&format!("grep -F .boot plan.sh; {forget}; sh plan.sh --yes"))?;
+    release.ok(&format!("grep -e --if-unchanged plan.sh; {forget}; sh plan.sh --yes"))?;
     expect_upload(release, 11)
 }
 

@@ -41,11 +41,11 @@ pub fn from_package_to_deletion(release: &Release) -> Outcome {
     let change = "rqchart apply rqdb --reuse-values --set custom.replicas=2 --yes";
     release.expect(change, 0, &["reusing the chart shop 1.0.0", "has revision 2"])?;
     expect_replicas(release, 2)?;
-    let warning = "replaces it by the built-in chart, and deletes ConfigMap/rqdb-app, Deployment/rqdb-app";
+    let refusal = "replaces it by the built-in chart, and deletes ConfigMap/rqdb-app, Deployment/rqdb-app";
     release.expect(
         "rqchart apply rqdb -f values.yaml --set auth.existingSecret=shop-users --dry-run",
-        0,
-        &[warning],
+        1,
+        &["[dropped-chart]", refusal],
     )?;
 
     release.ok("kubectl delete service rqdb-client")?;

@@ -24,6 +24,8 @@ pub fn lost_disks(release: &Release) -> Outcome {
         let cause = format!("[disks-lost]: the data of rqdb-{}, rqdb-{} is lost", lost[0], lost[1]);
         release.wait_for("rqchart status", 1, &[&cause])?;
         release.expect("rqchart recover", 2, &[&format!("rqdb-{survivor} has the newest log"), "Add --yes"])?;
+        // Nobody can create a file in that folder.
+        release.expect("cd /proc; rqchart recover --yes", 2, &["[data-not-saved]", "--yes --allow data-not-saved"])?;
         let texts = [&format!("1000 rows. It comes from rqdb-{survivor}"), "The backup lacks any rows that only"];
         release.expect(&format!("rqchart backup --without-leader -o {survivor}.sqlite"), 0, &texts)?;
         step.map(|step| release.kill_at("recover --yes", step)).transpose()?;

@@ -252,8 +252,8 @@ pub fn from_a_pipe(release: &Release) -> Outcome {
     run(r"DELETE FROM t\nWHERE id = 1;\nSELECT count(*)\nFROM t", 0, "999\n")?;
     run(r"DELETE FROM t\nWHRE id = 2;\n", 1, "syntax error")?;
     run(r"DELETE FROM t;\nSELECT * FROM t\nVACUUM\n", 2, "line 2 ")?;
-    run(r".mode csv\nDELETE FROM missing\nDELETE FROM t WHERE id = 2\n", 0, "1 row affected")?;
+    run(r".mode csv\nDELETE FROM missing\nDELETE FROM t WHERE id = 2\n", 1, "no such table")?;
     let output = release.ok(r"printf '.mode csv\nSELECT 7 AS a\nSELECT 8 AS b\n' | rqchart shell 2>/dev/null")?;
     assert_eq!(output.trim_end(), "a\n7\nb\n8");
-    release.expect_rows(&[998])
+    release.expect_rows(&[999])
 }

@@ -108,16 +108,16 @@ changes:
   # Users and TLS
   - {is: safe, both: {membership: {prune: true}}, old: *users, new: {auth: {probePassword: p, memberPassword: m, users: [*app, {username: b, password: b, permissions: [all]}]}}}
   - {is: protection-removed, says: a user is removed, both: *users, new: {auth: {users: [*app]}}}
-  - {is: locked-out protection-removed, says: without a password, both: *users, new: {auth: {anonymous: [query]}}}
+  - {is: locked-out users-removed, says: without a password, both: *users, new: {auth: {anonymous: [query]}}}
   - {is: password-change, says: can't join, both: *users, new: {auth: {memberPassword: other}}}
   - {is: password-change, says: in any order, both: *users, new: {auth: {memberPassword: other, probePassword: another}}}
   - {is: unknown-effect, both: *users, old: {auth: {users: [*app]}}, new: {auth: {users: [{username: app, password: hunter2, permissions: [query]}]}}}
   - {is: unknown-effect, both: *users, edit: [[Secret/a-auth, /stringData/probe-password, hunter2]]}
   - {is: restart-needed unknown-effect, both: *users, edit: [[Secret/a-auth, /stringData/users.json, hunter2]]}
-  - {is: auth-change locked-out protection-removed, old: *users}
+  - {is: locked-out users-removed, old: *users}
   - {is: protection-removed, old: {auth: {existingSecret: a}}, new: {auth: {existingSecret: b}}}
-  - {is: client-tls-change protection-removed, old: {tls: {client: {secretName: a}}}}
-  - {is: node-tls-change protection-removed, old: {tls: {node: {issuer: {name: a}}}}}
+  - {is: client-tls-change client-tls-removed, old: {tls: {client: {secretName: a}}}}
+  - {is: node-tls-change node-tls-removed, old: {tls: {node: {issuer: {name: a}}}}}
   - {is: unknown-effect, both: {tls: {node: {secretName: a, serverName: b}}}, new: {tls: {node: {serverName: c}}}}
 
   # Readers and budgets
@@ -134,6 +134,8 @@ changes:
   # Volumes
   - {is: safe, both: *local, new: {replicas: 5}}
   - {is: unknown-effect, both: *local, new: {storage: {localVolumes: {namePrefix: other}}}}
+  - {is: stricter-placement, says: pinned to a node, both: *local, new: {storage: {localVolumes: {nodes: [a, b, c]}}}}
+  - {is: volume-replaced, both: *local, old: {storage: {localVolumes: {nodes: [a, b, c]}}}, new: {storage: {localVolumes: {nodes: [a, b, d]}}}}
 
   # Backups
   - {is: fewer-backups, says: all but 1, both: *nightly, new: {backup: {scheduled: {keep: 1}}}}
@@ -142,15 +144,21 @@ changes:
   - {is: fewer-backups, says: less often, both: *nightly, new: {backup: {scheduled: {schedule: "@weekly"}}}}
   - {is: fewer-backups, says: less than a day, both: *nightly, new: {backup: {scheduled: {schedule: "* * * * *"}}}}
   - {is: safe, both: *nightly, new: {backup: {scheduled: {schedule: "@hourly"}}}}
-  - {is: fewer-backups volume-pruned, says: scheduled backups end, old: *nightly}
+  - {is: scheduled-backups-removed, says: scheduled backups end, old: *nightly}
   - {is: unknown-effect, both: *nightly, new: {backup: {scheduled: {activeDeadlineSeconds: 60}}}}
   - {is: backup-store, new: {backup: {scheduled: {schedule: "@daily", volume: {existingClaim: a}}}}}
   - {is: safe, both: *users, new: {auth: {backupPassword: b}, backup: {scheduled: {schedule: "@daily"}}}}
   - {is: backup-key, says: keep the Secret one, both: {backup: {scheduled: {schedule: "@daily", s3: {bucket: abc}}}}, old: {backup: {scheduled: {encryption: {secretName: one}}}}, new: {backup: {scheduled: {encryption: {secretName: two}}}}}
   - {is: init-sql-ignored, old: {initSql: {text: VACUUM}}, new: {initSql: {text: ANALYZE}}}
   - {is: resized-while-paused role-change, both: {paused: true, replicas: 7}, new: {maxVoters: 7}}
-  - {is: fewer-backups, says: automatic backups end, old: *uploads}
-  - {is: fewer-backups, says: automatic backups end, both: *uploads, new: {backup: {suspendAutomatic: true}}}
+  - is: backup-encryption-removed
+    both: {backup: {scheduled: {schedule: "@daily", s3: {bucket: a, credentialsSecret: {name: keys}}}}}
+    old: {backup: {scheduled: {encryption: {secretName: key}}}}
+  - is: backup-encryption-removed backup-store
+    old: {backup: {scheduled: {schedule: "@daily", s3: {bucket: a, credentialsSecret: {name: keys}}, encryption: {secretName: key}}}}
+    new: {backup: {scheduled: {schedule: "@daily"}}}
+  - {is: automatic-backups-removed, says: automatic backups end, old: *uploads}
+  - {is: automatic-backups-removed, says: automatic backups end, both: *uploads, new: {backup: {suspendAutomatic: true}}}
   - {is: fewer-backups, says: less often, both: *uploads, new: {backup: {automatic: {interval: 1h}}}}
   - {is: fewer-backups, says: only one, both: *uploads, old: {backup: {automatic: {timestamp: true}}}}
   - {is: unknown-effect, both: *uploads, new: {backup: {automatic: {s3: {bucket: other}}}}}
@@ -159,10 +167,10 @@ changes:
   # Network
   - {is: new-warning unknown-effect, says: port 4002, edit: [[NetworkPolicy/a, /spec/ingress/1, null]]}
   - {is: new-warning unknown-effect, says: DNS, edit: [[NetworkPolicy/a, /spec/egress, [{ports: [{port: 4001, endPort: 4002}]}]]]}
-  - {is: protection-removed, edit: [[NetworkPolicy/a, /spec/ingress/-, {}]]}
+  - {is: network-policy-removed, edit: [[NetworkPolicy/a, /spec/ingress/-, {}]]}
   - {is: protection-removed, edit: [[NetworkPolicy/a, /spec/ingress/1/from/0/namespaceSelector, {}]]}
-  - {is: protection-removed, edit: [[NetworkPolicy/a, /spec/policyTypes, [Egress]]]}
-  - {is: protection-removed, old: {networkPolicy: {egress: {allowAll: false}}}}
+  - {is: network-policy-removed, edit: [[NetworkPolicy/a, /spec/policyTypes, [Egress]]]}
+  - {is: network-policy-removed, old: {networkPolicy: {egress: {allowAll: false}}}}
   - {is: exposed, old: *clients}
   - {is: exposed, old: *clients, new: {networkPolicy: {clients: [*shop, {ipBlock: {cidr: 0.0.0.0/0}}]}}}
   - {is: unknown-effect, new: *clients}
@@ -175,12 +183,12 @@ changes:
   - {is: new-warning unknown-effect, says: HTTP port, edit: [[StatefulSet/a, RQLITED/ports/0/containerPort, 4003]]}
   - {is: port-change, edit: [[Service/a-client, /spec/ports/0/port, 80]]}
   - {is: unknown-effect, new: {services: {client: {internalTrafficPolicy: Local}}}}
-  - {is: exposed, both: *open, new: {services: {client: {type: NodePort}}}}
-  - {is: exposed, both: *open, new: {services: {client: {externalIPs: [192.0.2.1]}}}}
-  - {is: exposed, both: *open, new: {services: {perPod: {enabled: true, type: LoadBalancer}}}}
+  - {is: open-to-outside, both: *open, new: {services: {client: {type: NodePort}}}}
+  - {is: open-to-outside, both: *open, new: {services: {client: {externalIPs: [192.0.2.1]}}}}
+  - {is: open-to-outside, both: *open, new: {services: {perPod: {enabled: true, type: LoadBalancer}}}}
   - {is: exposed, both: *balancer, old: {services: {client: {loadBalancerSourceRanges: [10.0.0.0/8]}}}}
   - {is: exposed, both: *balancer, old: {services: {client: {annotations: {networking.gke.io/load-balancer-type: Internal}}}}}
-  - {is: exposed, both: *open, new: {ingress: {hosts: [{host: db.example.com}]}}}
+  - {is: open-to-outside, both: *open, new: {ingress: {hosts: [{host: db.example.com}]}}}
   - {is: access-change, both: *open, old: {ingress: {hosts: [{host: db.example.com}]}}}
 
   # Objects of others
@@ -195,8 +203,8 @@ changes:
   - {is: unknown-effect, add: [{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: all}, spec: {podSelector: {}}}]}
   - {is: unknown-effect, add: [{apiVersion: v1, kind: ResourceQuota, metadata: {name: small}, spec: {hard: {pods: 1}}}]}
   - {is: unknown-effect, add: [{apiVersion: v1, kind: Namespace, metadata: {name: db, labels: {istio-injection: enabled}}}]}
-  - {is: exposed, add: [{apiVersion: v1, kind: Service, metadata: {name: door}, spec: {type: NodePort, ports: [{port: 4001}], selector: {rqchart/pods-of: a}}}]}
-  - {is: exposed, add: [{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: door}, spec: {defaultBackend: {service: {name: a-client, port: {number: 4001}}}}}]}
+  - {is: open-to-outside, add: [{apiVersion: v1, kind: Service, metadata: {name: door}, spec: {type: NodePort, ports: [{port: 4001}], selector: {rqchart/pods-of: a}}}]}
+  - {is: open-to-outside, add: [{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: door}, spec: {defaultBackend: {service: {name: a-client, port: {number: 4001}}}}}]}
   - {is: unknown-effect, both: {auth: {existingSecret: users}}, add: [{apiVersion: v1, kind: Secret, metadata: {name: users}}]}
   - is: unknown-effect
     add:

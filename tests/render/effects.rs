@@ -196,7 +196,10 @@ fn with_others() -> Vec<(&'static str, Value, Value)> {
     let per_pod = json!({ "auth": { "openTo": "all" }, "services": { "perPod": { "enabled": true } } });
     let remote = json!({ "type": "sftp", "path": "copies", "options": { "host": "a.example", "host_keys": "a" }, "secretName": "store" });
     let remote = json!({ "backup": { "scheduled": { "schedule": "@daily", "remote": remote } } });
+    let local = json!({ "storage": { "storageClassName": "local", "localVolumes": { "pathPrefix": "/a" } } });
     vec![
+        ("/storage/localVolumes/nodes", local.clone(), json!(["a", "b", "c"])),
+        ("/storage/localVolumes/pathPrefix", local, json!("/b")),
         ("/backup/scheduled/remote/image/digest", remote.clone(), json!(format!("sha256:{}", "a".repeat(64)))),
         ("/backup/scheduled/remote/image/pullPolicy", remote.clone(), json!("Always")),
         ("/backup/scheduled/remote/image/registry", remote.clone(), json!("mirror.example.com")),

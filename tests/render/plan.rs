@@ -250,15 +250,15 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
     (
         "tls: {node: {secretName: a}}",
         "tls: {node: {secretName: a, mutual: false}}",
-        "needs steps: protection-removed rolling-restart",
+        "needs steps: node-tls-removed rolling-restart",
     ),
     ("{}", "services: {client: {clusterIP: 10.0.0.9}}", "needs steps: object-replaced"),
     ("{}", "services: {client: {name: other}}", "needs steps: service-gone objects-removed"),
-    ("{}", "networkPolicy: {enabled: false}", "needs steps: protection-removed objects-removed"),
+    ("{}", "networkPolicy: {enabled: false}", "needs steps: network-policy-removed objects-removed"),
     (
         "backup: {scheduled: {schedule: '@daily'}}",
         "{}",
-        "dangerous: volume-pruned fewer-backups scripts-change volume-left objects-removed",
+        "needs steps: scheduled-backups-removed scripts-change volume-left objects-removed",
     ),
     (
         "backup: {scheduled: {schedule: '@daily'}}",
@@ -291,7 +291,7 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
     (
         "auth: {existingSecret: a}",
         "replicas: 5",
-        "needs steps: protection-removed join-with-change auth-change locked-out scale-out rolling-restart",
+        "needs steps: users-removed join-with-change locked-out scale-out rolling-restart",
     ),
     ("{}", "replicas: 5\nauth: {existingSecret: a}", "needs steps: exposed auth-change scale-out rolling-restart"),
     (
@@ -458,7 +458,7 @@ fn each_kind_of_consequence_has_a_test() {
     let untested: Vec<_> =
         ConsequenceKind::ALL.iter().map(|kind| kind.name()).filter(|name| !tested.contains(name)).collect();
     // These need the status of a cluster. The unit tests of the modules `observed` and `owners` have them.
-    // The tests of the CLI have hook-runs, unknown-strategy and the last four, and `plan_application` has only-labelled.
+    // The tests of the CLI have hook-runs, unknown-strategy and the last five, and `plan_application` has only-labelled.
     assert_eq!(
         untested,
         [
@@ -474,7 +474,8 @@ fn each_kind_of_consequence_has_a_test() {
             "application-removed",
             "resource-pruned",
             "generated-secret",
-            "secret-looks-generated"
+            "secret-looks-generated",
+            "application-replaced"
         ]
     );
 }

@@ -21,6 +21,7 @@ fn nine_of_ten_everyday_changes_are_safe() {
         };
         let (name, plan) = (change["name"].as_str().unwrap(), between(&manifests("old"), &manifests("new")));
         assert!(!plan.objects.is_empty(), "{name} changes nothing");
+        assert!(plan.consequences.iter().all(|it| !it.id.is_loss()), "{name} needs --allow");
         if plan.verdict != PlanVerdict::Safe {
             println!("{name}: {:#?}", plan.consequences);
             not_safe.push(name);

@@ -96,6 +96,6 @@ fn a_backup_replaces_what_pods_replay_with_other_foreign_keys() {
         between(&render("a", ""), &render("a", &format!("rqlite: {{foreignKeys: true}}\n{values}"))).steps
     };
     let verbs: Vec<_> = steps("").iter().map(|step| step.text.split(' ').next().unwrap().to_owned()).collect();
-    assert_eq!(verbs, ["Check", "Check", "Stop", "Back", "Check", "Apply", "Wait", "Load"]);
+    assert_eq!(verbs, ["Prefer", "Check", "Check", "If", "Back", "Apply", "Wait", "Load", "If"]);
     assert!(steps("updateStrategy: {partition: 2}")[0].text.starts_with("Don't go on"));
 }

@@ -133,7 +133,7 @@ const STEPS: &[(&str, &str, &[&str])] = &[
     (
         "replicas: 2\nstorage: {ephemeral: true}",
         "replicas: 2\nstorage: {ephemeral: true}\nrevision: a",
-        &["Stop all clients", "Back up", "at most 67 MB", "--replicas=0", "kubectl apply -f", ".restore"],
+        &["rqchart apply", "pause it", "--for-restore", "--replicas=0", "kubectl apply -f", "--if-unchanged --yes"],
     ),
     (
         "{}",
@@ -183,7 +183,7 @@ fn each_command_fails_if_kubectl_does() {
     let commands: BTreeSet<_> =
         plans().into_iter().flat_map(|plan| plan.steps).flat_map(|step| step.commands).collect();
     assert!(commands.len() > 50);
-    for command in commands {
+    for command in commands.into_iter().filter(|command| command.contains("kubectl")) {
         // The line after it shows that the command didn't end the shell into which it was pasted.
         let line = format!("PATH=$PWD:$PATH\n{command}\necho \"code $?\"");
         let output = Command::new("sh").args(["-c", &line]).current_dir(folder.path()).output().unwrap();
@@ -217,7 +217,7 @@ fn a_script_ignores_a_finding_only_if_an_extension_can_explain_it() {
     for (values, claimed, is_refused) in
         [("replicas: 3\n", "lower", true), (extension, "lower", false), (extension, "trim", true)]
     {
-        let plan = plan(&read(values), &read(&format!("{values}storage: {{ephemeral: true}}")), &Sources::default());
+        let plan = plan(&read(values), &read(&format!("{values}priorityClassName: a")), &Sources::default());
         let mut commands = plan.steps.iter().flat_map(|step| &step.commands);
         let check = commands.find_map(|command| command.split_once(".part); ")?.1.split_once("\" 2>&1"));
         let file = tempfile::NamedTempFile::new().unwrap();

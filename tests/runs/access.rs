@@ -37,7 +37,7 @@ fn clients_are_locked_out_only_with_consent_or_by_a_rollback() {
         person.ok("apply --set auth.openTo=all").await;
         person.fails(UNSAID, "[locked-out]").await;
         person.ok(&format!("{UNSAID} --allow locked-out")).await;
-        person.ok("apply --set auth.openTo=all").await;
+        person.ok("apply --set auth.openTo=all --allow network-policy-removed").await;
         person.ok("rollback").await;
     });
 }

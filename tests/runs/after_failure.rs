@@ -72,7 +72,13 @@ fn reused_values_have_the_new_database_and_the_applied_application() {
     for (job, version) in sample([("migrate", "1"), ("notify", "2")]) {
         for setting in sample(["replicas=3", "revision=a", "networkPolicy.enabled=false"]) {
             with_application(async |server, person| {
-                with_failing(server, person, job, &format!("apply --app 2 --set {setting}")).await;
+                with_failing(
+                    server,
+                    person,
+                    job,
+                    &format!("apply --app 2 --set {setting} --allow network-policy-removed"),
+                )
+                .await;
                 let values = Box::pin(person.cluster.current_values("rqdb")).await.unwrap().values;
                 let reused = rqchart::render(values, &rqchart::Target::new("rqdb", "default")).unwrap().objects();
                 let expected = desired(&format!("--app {version} --set {setting}"));

@@ -37,6 +37,11 @@ fn equal_hashes_of_damaged_pods_are_no_reason_to_delete_the_intact_disk() {
         in_namespace(async |server, person| {
             let release = install(server, person).await;
             server.pods.lock().unwrap().failing = failing;
+            // The mocks have no stored snapshots.
+            set_disks(server, [&intact, &intact, &broken]);
+            let refusal = Box::pin(release.prepare_rebuild("rqdb-2")).await.unwrap_err();
+            assert_eq!(refusal.obstacles()[0].id, "snapshot-not-checked");
+            let release = person.release_allowing("snapshot-not-checked").await;
             let propose = async |disks, pod| {
                 set_disks(server, disks);
                 Box::pin(release.prepare_rebuild(pod)).await.map(|it| it.summary).map_err(|error| error.to_string())
@@ -88,4 +93,20 @@ fn a_restore_saves_an_intact_copy_and_each_damaged_one_that_may_have_other_rows(
             }
         });
     }
+}
+
+#[test]
+fn a_change_loads_the_rows_of_the_majority_or_nothing() {
+    let [right, wrong, third] = [100, 1, 2].map(|bytes| database("orders", bytes));
+    let change = "apply --set rqlite.foreignKeys=true --allow rows-diverge";
+    in_namespace(async |server, person| {
+        install(server, person).await;
+        set_disks(server, [&wrong, &right, &third]);
+        person.fails(change, "no pod is known to have the right rows").await;
+        assert_eq!(server.pods.lock().unwrap().disks["rqdb-1"], right);
+
+        set_disks(server, [&wrong, &right, &right]);
+        person.ok(change).await;
+        assert!(server.pods.lock().unwrap().disks.values().all(|disk| *disk == right));
+    });
 }

@@ -12,6 +12,7 @@ mod going_back;
 mod incidents;
 mod interrupted;
 mod library;
+mod losses;
 mod names;
 mod neighbours;
 mod person;

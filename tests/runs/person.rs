@@ -10,7 +10,7 @@ use std::time::Duration;
 use rqchart::values::Layer;
 use rqchart::{Application, Renderer, Target};
 use rqchart_live::internal::{ApplyOptionsExt as _, ClusterExt as _, FirstCopy};
-use rqchart_live::{ApplyOptions, Change, Cluster, Desired, Options, Problem, Progress, Proposal, Source};
+use rqchart_live::{ApplyOptions, Change, Cluster, Desired, Options, Problem, Progress, Proposal, Release, Source};
 use rqchart_tests::proxy::MockCluster;
 use tempfile::TempDir;
 
@@ -81,6 +81,7 @@ pub fn in_namespace(test: impl AsyncFnOnce(&Server, &Person)) {
 
 pub struct Person {
     pub cluster: Cluster,
+    server: Arc<Server>,
     folder: PathBuf,
     /// The warnings in the progress of the last change.
     warnings: Arc<Mutex<Vec<String>>>,
@@ -109,9 +110,17 @@ impl Person {
         options.timeout = Duration::from_secs(10);
         Self {
             cluster: Cluster::from_client(server.client(), options).unwrap(),
+            server: Arc::clone(server),
             folder: folder.path().to_owned(),
             warnings,
         }
+    }
+
+    /// Returns the release for restores and recoveries that may take a risk.
+    pub async fn release_allowing(&self, id: &str) -> Release {
+        let mut options = Options::default();
+        (options.timeout, options.allow) = (Duration::from_secs(10), vec![id.to_owned()]);
+        Cluster::from_client(self.server.client(), options).unwrap().release(None).await.unwrap()
     }
 
     /// Runs a line such as `apply --set replicas=1`. Each `apply` has the values for scheduled backups.

@@ -65,7 +65,8 @@ fn only_a_person_can_drop_the_manifests() {
         person.ok("apply").await;
         person.ok("apply --piped --app 1").await;
         person.fails("apply", "[dropped-manifests]").await;
-        person.ok("rollback 1").await;
+        person.fails("rollback 1", "[dropped-manifests]").await;
+        person.ok("rollback 1 --allow dropped-manifests").await;
         assert_eq!(server.running(), None);
         person.ok("apply --piped --app 1").await;
         person.ok("apply --allow dropped-manifests").await;

@@ -214,7 +214,7 @@ fn a_released_revision_keeps_its_clients_until_somebody_agrees() {
             assert!(is_open() && is_warned().await, "{commit}");
             person.ok("apply --app 1 --set auth.openTo=null --allow locked-out").await;
             assert!(!is_open() && !is_warned().await, "{commit}");
-            person.ok("rollback 1").await;
+            person.ok("rollback 1 --allow network-policy-removed").await;
             assert!(is_open() && is_warned().await, "{commit}");
         });
     }

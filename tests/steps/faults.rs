@@ -6,9 +6,10 @@ use crate::Test;
 use crate::release::Release;
 use crate::script::expect;
 
-const WITH_USERS: &str = "{replicas: 1, storage: {ephemeral: true}, \
-                          auth: {users: [{username: drill, password: drill, permissions: [all]}], probePassword: b, memberPassword: c}}";
+const WITH_USERS: &str = "{replicas: 1, auth: {users: [{username: drill, password: drill, permissions: [all]}], probePassword: b, memberPassword: c}}";
 const ALONE: &str = "{replicas: 1, storage: {ephemeral: true}}";
+/// The steps for this change take a backup with kubectl, as a precaution.
+const LESS_MEMORY: &str = "--set resources.limits.memory=512Mi";
 /// kube-proxy ignores a Service with this label.
 const WITHOUT_PROXY: &str = "{services: {client: {labels: {service.kubernetes.io/service-proxy-name: other}}}}";
 
@@ -16,7 +17,7 @@ const WITHOUT_PROXY: &str = "{services: {client: {labels: {service.kubernetes.io
 pub(crate) const FAULTS: &[((&str, &str, &str), Test)] = &[
     (("wrong-password", WITH_USERS, WITH_USERS), wrong_password),
     (("rows-after-the-backup", ALONE, ALONE), rows_after_the_backup),
-    (("backup-cut-off", ALONE, ALONE), backup_cut_off),
+    (("backup-cut-off", "{replicas: 1}", "{replicas: 1}"), backup_cut_off),
     (("claims-cannot-grow", "{}", "{storage: {size: 20Gi}}"), claims_cannot_grow),
     (("misspelt-class", "{}", "{storage: {storageClassName: standrad}}"), misspelt_class),
     (("values-break", "{}", "{formation: parallel}"), values_break),
@@ -35,27 +36,30 @@ fn check_unchanged(release: &Release) -> Result<(), Failed> {
 }
 
 fn wrong_password(release: &Release) -> Result<(), Failed> {
-    write_script(release, "--set revision=a")?;
+    write_script(release, LESS_MEMORY)?;
     expect(release, "RQLITE_LOGIN=", 2, &["Set RQLITE_LOGIN"])?;
     expect(release, "RQLITE_LOGIN=drill:wrong", 1, &["401", "Nothing was changed"])?;
     release.check_rows("old.yaml")?;
-    expect(release, "", 0, &["booted successfully"])?;
-    release.check("new.yaml", "10s")
+    expect(release, "TIMEOUT=100", 0, &["Done."])?;
+    release.check_rows("new.yaml")
 }
 
-/// The apply fails, a client writes, and the script is run again: it must not replace the data by the older backup.
+/// The apply fails, somebody lets a client write, and the script is run again: it must not replace the data by the older backup.
 fn rows_after_the_backup(release: &Release) -> Result<(), Failed> {
     write_script(release, "--set revision=a")?;
     let refuse = r#"[ "$1 $2" != 'apply -f' ] && exec kubectl "$@""#;
-    expect(release, faulty_kubectl(release, refuse)?, 1, &["The checked backup is"])?;
+    expect(release, faulty_kubectl(release, refuse)?, 1, &["The checked backup is", "locked out"])?;
+    release.shell(
+        r#"kubectl patch service rqdb-client -n $NAMESPACE -p '{"spec": {"selector": {"rqchart/closed": null}}}'"#,
+    )?;
     release.write_rows("old.yaml")?;
-    expect(release, "", 1, &["the cluster has rows that the backup lacks"])?;
+    expect(release, "", 1, &["clients have written since the backup"])?;
     check_unchanged(release)
 }
 
 /// kubectl loses the last byte of the backup, and exits with 0.
 fn backup_cut_off(release: &Release) -> Result<(), Failed> {
-    write_script(release, "--set revision=a")?;
+    write_script(release, LESS_MEMORY)?;
     let cut = r#"case $* in */db/backup*) kubectl "$@" | head -c -1 ;; *) exec kubectl "$@" ;; esac"#;
     expect(release, faulty_kubectl(release, cut)?, 1, &["the backup is cut off", "Nothing was changed"])?;
     check_unchanged(release)

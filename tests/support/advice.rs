@@ -45,6 +45,12 @@ pub fn line_after<'a>(output: &'a str, words: &str) -> Outcome<&'a str> {
     Ok(&line_from(output, words)?[words.len()..])
 }
 
+/// Returns the command with which a refused one goes on.
+pub fn way_on(refusal: &str) -> Outcome<&str> {
+    let (_, rest) = refusal.split_once("To go on anyway").unwrap_or_default();
+    line_from(rest, "rqchart ").map_err(|_| Failure::new(format!("no command that goes on in:\n{refusal}")))
+}
+
 /// Adds `--yes` to each command of a line that would ask.
 pub fn unattended(line: &str) -> String {
     let confirm = |command: &str| match command.split(' ').collect::<Vec<_>>()[..] {

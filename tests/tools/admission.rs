@@ -40,7 +40,7 @@ spec:
  spec: {policyName: owners, validationActions: [Deny]}}";
     if server.get("/apis/admissionregistration.k8s.io/v1").to_string().contains("ValidatingAdmissionPolicy") {
         kubectl("create -f -", policy);
-        expect_soon(&server, " --set podLabels.team=a", 1, &["[rejected]: the pods of", "add --allow rejected"]);
+        expect_soon(&server, " --set podLabels.team=a", 1, &["[rejected]: the pods of", "--allow rejected"]);
         expect(&server, &format!("{APPLY},rejected --set podLabels.team=a"), 0, &[]);
         expect(&server, APPLY, 0, &[]);
         kubectl("delete -f -", policy);

@@ -134,6 +134,7 @@ fn run_step_in(folder: &TempDir, script: &str, variables: &[(&str, &str)]) -> Ou
     let path = |file: &str| folder.path().join(file).into_os_string().into_string().unwrap();
     let (base, runner, summary, output) = (read(folder, "base"), path(""), path("summary"), path("output"));
     let common = [
+        ("RQCHART_FAIL_ON", "never"), // the pull request is dangerous
         ("FILES", "clusters/*.yaml"),
         ("BASE_SHA", base.trim()),
         ("RUNNER_TEMP", &runner),
@@ -200,7 +201,7 @@ fn plan_on_both(change: &str, fail_on: &str, arguments: &str) -> (bool, String) 
 }
 
 #[test]
-fn only_the_input_for_it_fails_a_job() {
+fn a_dangerous_change_fails_a_job_unless_the_input_says_otherwise() {
     for (change, arguments, verdict, passes) in sample([
         ("git reset -q --hard HEAD^", "", "unchanged", [true; 3]),
         ("echo 'replicas: 5' > clusters/shop.yaml", "", "safe", [true; 3]),
@@ -209,7 +210,7 @@ fn only_the_input_for_it_fails_a_job() {
         ("echo 'replicas: many' > clusters/shop.yaml", "", "no-plan", [true, false, false]),
         ("true", "--no-such-flag", "no-plan", [true, false, false]),
     ]) {
-        for (fail_on, passes) in ["", "dangerous", "steps"].into_iter().zip(passes) {
+        for (fail_on, passes) in ["never", "", "steps"].into_iter().zip(passes) {
             assert_eq!(plan_on_both(change, fail_on, arguments), (passes, verdict.to_owned()), "{change} {fail_on}");
         }
     }

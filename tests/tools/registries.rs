@@ -305,12 +305,12 @@ fn a_revision_keeps_its_chart_and_knows_its_line() {
         &["reusing the chart shop 1.0.0", "revision 2"],
     );
     values("");
-    rqchart(&format!("{apply} --strict"), 1, &["[dropped-chart]", "\n  chart: ", &pinned]);
+    rqchart(apply, 1, &["[dropped-chart]", "\n  chart: ", &pinned]);
     rqchart(&format!("{apply} --dry-run"), 0, &["warning: revision 2 has the chart", &pinned]);
 
     rqchart(&format!("{apply} --chart shop"), 0, &["Chart: shop 1.0.0 → shop 0.1.0", "revision 3"]);
-    rqchart(&format!("{apply} --strict"), 1, &["\n  chart: \"../shop\"\n"]);
-    rqchart(&format!("{apply} --strict --allow dropped-chart"), 0, &["shop 0.1.0 → the built-in chart", "revision 4"]);
+    rqchart(apply, 1, &["\n  chart: \"../shop\"\n"]);
+    rqchart(&format!("{apply} --allow dropped-chart"), 0, &["shop 0.1.0 → the built-in chart", "revision 4"]);
     rqchart("rollback shop 1 --yes", 0, &["revision 5"]);
     assert_eq!(rqchart("history shop -o json", 0, &[]).matches(&pinned).count(), 3);
 }

@@ -14,7 +14,7 @@ use cluster::{Cluster, Endpoint};
 
 /// How many scripts share a database and a restart. Each change of a schema takes longer with its size.
 const ROUND: usize = 8;
-const WAYS: [&str; 5] = ["command", "file", "pipe", "bail", "terminal"];
+const WAYS: [&str; 4] = ["command", "file", "pipe", "terminal"];
 
 #[derive(Debug, Default)]
 struct Outcome {
@@ -42,15 +42,14 @@ fn run(endpoint: Endpoint, way: &str, sql: &str) -> Outcome {
         let input = match way {
             "command" => SqlInput::Command,
             "terminal" => SqlInput::Terminal,
-            "pipe" | "bail" if matches!(PipedInput::read(sql.as_bytes()).await?, PipedInput::Lines(_)) => {
-                if way == "bail" { SqlInput::LinesUntilError } else { SqlInput::Lines }
-            }
+            "pipe" if matches!(PipedInput::read(sql.as_bytes()).await?, PipedInput::Lines(_)) => SqlInput::Lines,
             _ => SqlInput::Script,
         };
         if input.is_console() {
             let mut console = SqlConsole::new(endpoint);
-            console.run(sql, input, &mut outcome).await?;
-            outcome.output.extend(console.failures());
+            if !console.run(sql, input, &mut outcome).await? {
+                outcome.output.push_str("stopped");
+            }
             return console.session.close().await;
         }
         let mut session = SqlSession::new(endpoint);
@@ -184,16 +183,16 @@ fn errors_and_rows_are_reported_and_leave_the_connection_clean() {
             "1",
         ),
         ("file", "BEGIN; +2; PRAGMA foreign_key_check; DELETE FROM missing; +3; END", "statement 4: no such", "1"),
-        ("pipe", "BEGIN\n+2\n+1\n.mode csv\nSELECT sum(id) FROM t\nCOMMIT", "sum(id)\n3\n", "1,2"),
-        ("pipe", "BEGIN\n+2\nINSERT INTO c VALUES (9)\nCOMMIT\n+3", "FOREIGN KEY", "1,3"),
-        ("pipe", "BEGIN; +2; +1; COMMIT; +3\n+4", "UNIQUE", "1,4"),
+        ("pipe", "BEGIN\n+2\n.mode csv\nSELECT sum(id) FROM t\nCOMMIT", "sum(id)\n3\n", "1,2"),
+        ("pipe", "BEGIN\n+2\nINSERT INTO c VALUES (9)\nCOMMIT\n+3", "FOREIGN KEY", "1"),
+        ("pipe", "BEGIN; +2; +1; COMMIT; +3\n+4", "UNIQUE", "1"),
         ("pipe", "+2\nBEGIN\n+3", "no COMMIT", "1"),
-        ("pipe", "BEGIN;\n+1;\n+2;\n+1;\nCOMMIT;\n.nothing", "2 statements and 1 dot command failed", "1,2"),
-        ("pipe", "BEGIN\n+2\nINSERT OR ROLLBACK INTO t VALUES (1)\n+3\nCOMMIT", "no transaction is active", "1,3"),
+        ("pipe", "BEGIN;\nINSERT INTO missing SELECT * FROM t;\nDELETE FROM t;\nCOMMIT;", "stopped", "1"),
+        ("pipe", "BEGIN\n+2\nINSERT OR ROLLBACK INTO t VALUES (1)\n+3\nCOMMIT", "UNIQUE", "1"),
         ("pipe", "SAVEPOINT a\n+2\nROLLBACK TO a\n+3\nRELEASE a\nBEGIN\n+4\nROLLBACK", "", "1,3"),
-        ("bail", "+2\nBEGIN;\n+3;\n.mode csv\n+1;\nDROP TABLE t;\nCOMMIT;\n+4", "1 statement failed", "1,2"),
-        ("bail", "+2\nSELECT 1\n+3\n+1\n+4", "1 statement failed", "1,2"),
-        ("bail", "+2\n.nothing\n+3", "1 dot command failed", "1,2"),
+        ("pipe", "+2\nBEGIN;\n+3;\n.mode csv\n+1;\nDROP TABLE t;\nCOMMIT;\n+4", "stopped", "1,2"),
+        ("pipe", "+2\nSELECT 1\n+3\n+1\n+4", "stopped", "1,2"),
+        ("pipe", "+2\n.nothing\n+3", "stopped", "1,2"),
         ("command", "+2; INSERT INTO c VALUES (randomblob(100000000))", "takes 201 MB", "1"),
         ("command", "COMMIT", "no transaction is active", "1"),
         ("terminal", "BEGIN;\n+2;\n+1;\nCOMMIT;", "UNIQUE", "1"),
@@ -220,7 +219,7 @@ fn only_a_single_commit_or_rollback_ends_the_transaction_of_another_client() {
             ("pipe", "BEGIN\n+ RETURNING id\nROLLBACK"),
             ("pipe", "SAVEPOINT a\n+\nRELEASE a"),
             ("pipe", "SAVEPOINT a\n+\nCOMMIT"),
-            ("bail", "BEGIN\n+\nROLLBACK"),
+            ("pipe", "BEGIN\n+\nROLLBACK"),
             ("terminal", "BEGIN;\n+;\nSELECT 1;\nCOMMIT;"),
             ("file", "PRAGMA foreign_keys = 0; BEGIN; +; COMMIT"),
             ("command", "+; +"),

@@ -16,7 +16,7 @@ type Row = (&'static str, &'static str, &'static str);
 const TABLES: [(IdKind, &[Row], &str); 3] = [
     (IdKind::Problem, problems::ERRORS, "Reported by `rqchart status` as an error."),
     (IdKind::Problem, problems::WARNINGS, "Reported by `rqchart status`. The release still counts as healthy."),
-    (IdKind::Obstacle, obstacles::ALL, "Reported by the preflight checks of `rqchart apply`."),
+    (IdKind::Obstacle, obstacles::ALL, "Reported by the preflight checks of a command, which then refuses."),
 ];
 
 /// Pairs of released names for one state. Each explains both.

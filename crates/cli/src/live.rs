@@ -58,6 +58,17 @@ pub(crate) struct ConnectionArgs {
     /// Log each request to the API server and to rqlited, without bodies and credentials
     #[arg(long)]
     debug: bool,
+    /// The ids of `--allow`, which only some commands have.
+    #[arg(skip)]
+    allowed: Vec<String>,
+}
+
+// The risks that a command may take.
+#[derive(Debug, Clone, Args)]
+pub(crate) struct RiskArgs {
+    /// Accept a risk that a refusal has named
+    #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = allow::parse_obstacle)]
+    allow: Vec<String>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -76,6 +87,10 @@ pub(crate) fn parse_seconds(text: &str) -> Result<u32, &'static str> {
 }
 
 impl ConnectionArgs {
+    pub(crate) fn allowing(&self, ids: &[String]) -> Self {
+        Self { allowed: ids.to_vec(), ..self.clone() }
+    }
+
     /// Connects, and does some work. Ctrl-C ends it, removes its temporary files, and releases its lock.
     pub(crate) fn run(&self, work: impl AsyncFnOnce(Cluster) -> Result<Verdict, Failure>) -> Result<Verdict, Failure> {
         self.run_with(show, async |cluster| {
@@ -102,6 +117,7 @@ impl ConnectionArgs {
         options.namespace.clone_from(&self.namespace);
         options.login = self.user.as_deref().map(login).transpose()?;
         options.timeout = Duration::from_secs(self.timeout.into());
+        options.allow.clone_from(&self.allowed);
         if self.debug {
             debug::enable();
         }
@@ -117,6 +133,10 @@ impl ConnectionArgs {
 }
 
 impl ClusterArgs {
+    pub(crate) fn allowing(&self, risks: &RiskArgs) -> Self {
+        Self { release: self.release.clone(), connection: self.connection.allowing(&risks.allow) }
+    }
+
     pub(crate) fn run(&self, work: impl AsyncFnOnce(Cluster) -> Result<Verdict, Failure>) -> Result<Verdict, Failure> {
         self.connection.run(work)
     }
@@ -208,7 +228,8 @@ pub(crate) fn end_bar() {
 impl From<rqchart_live::Error> for Failure {
     fn from(error: rqchart_live::Error) -> Self {
         let text = error.findings().map_or_else(|| error.to_string(), ToString::to_string);
-        Self::list(&text.lines().map(str::to_owned).collect::<Vec<_>>())
+        let way_on = allow::way_on(error.obstacles(), &[]).unwrap_or_default();
+        Self::list(&text.lines().chain(way_on.lines()).map(str::to_owned).collect::<Vec<_>>())
     }
 }
 

@@ -60,6 +60,7 @@ pub fn all() -> impl Iterator<Item = Id> {
 /// Returns whether a consequence of the plan is an obstacle, which `--allow` accepts.
 pub const fn is_obstacle(kind: ConsequenceKind) -> bool {
     kind.may_lose_data()
+        || kind.is_loss()
         || matches!(kind, ConsequenceKind::NoQuorum | ConsequenceKind::PodsNotReady | ConsequenceKind::NoBackup)
         || matches!(kind, ConsequenceKind::GeneratedSecret | ConsequenceKind::LockedOut)
 }

@@ -44,6 +44,7 @@ const ORDERED: &[ObjectKind] = &[
                 "spec.storageClassName",
                 "spec.mountOptions",
                 "spec.claimRef",
+                "spec.nodeAffinity",
                 "spec.volumeAttributesClassName",
             ],
         )

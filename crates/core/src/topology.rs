@@ -178,6 +178,7 @@ impl Topology {
             extra_objects: objects::resolve(&values, release, &metadata),
             patches: values.patches,
             settings: Settings {
+                local_volumes: values.storage.local_volumes,
                 readers: values.readers,
                 backup: values.backup,
                 restore: values.restore,

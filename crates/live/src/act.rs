@@ -6,6 +6,7 @@ mod clients;
 pub(crate) mod delete;
 pub(crate) mod deploy;
 mod examine;
+mod final_backup;
 pub(crate) mod generate;
 mod hooks;
 mod install_from_backup;

@@ -104,7 +104,7 @@ impl Error {
         self.state
     }
 
-    /// Returns the preflight checks that have refused a change.
+    /// Returns the preflight checks that have refused a change, a restore, a recovery or SQL.
     pub fn obstacles(&self) -> &[Obstacle] {
         &self.obstacles
     }

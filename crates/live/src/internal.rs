@@ -41,6 +41,9 @@ pub const PREFLIGHT_CHECKS: &[&str] = crate::judge::change::ids::ALL;
 /// The id of the refusal to install a database without a password.
 pub const NO_PASSWORD: &str = crate::judge::change::ids::NO_PASSWORD;
 
+/// The id of the CLI's refusal to drop stored values.
+pub const DROPPED_VALUES: &str = crate::judge::change::ids::DROPPED_VALUES;
+
 /// Returns whether a problem says that the application's workloads couldn't be read.
 pub fn hides_workloads(problem: &Problem) -> bool {
     problem.hides_workloads
@@ -83,6 +86,7 @@ expose! {
     async fn query_user(self: &Self, objects: &[Manifest]) -> Option<String>;
     async fn remains(self: &Self, all_namespaces: bool) -> Result<Vec<Status>>;
     async fn current_values(self: &Self, release: &str) -> Result<CurrentValues>;
+    async fn current_application(self: &Self, release: &str) -> Result<CurrentValues>;
     async fn unfinished(self: &Self, desired: &Desired) -> Result<Option<Unfinished>>;
     async fn end_interrupted_wait(self: &Self, release: &str) -> Result<Option<String>>;
     async fn check_backup_stores(self: &Self, desired: &Desired, change: Option<&Change>) -> Vec<StoreCheck>;
@@ -101,6 +105,9 @@ expose! {
     async fn let_backup_go(self: &Self, name: &str) -> Result<()>;
     async fn compare_rows(self: &Self) -> Result<Comparison>;
     async fn back_up_newest(self: &Self, file: &Path) -> Result<NewestCopy>;
+    async fn back_up_for_restore(self: &Self, file: &Path) -> Result<crate::Content>;
+    async fn check_unchanged(self: &Self, file: &Path) -> Result<()>;
+    async fn restore_if_unchanged(self: &Self, file: &Path) -> Result<()>;
     async fn run_backup_job(self: &Self, show: impl Fn(&str)) -> Result<()>;
     async fn save_scheduled_copy(self: &Self, copy: Option<&str>, file: &Path) -> Result<SavedCopy>;
     async fn prepare_start_over(self: &Self, source: crate::Source<'_>) -> Result<Restore>;

@@ -20,6 +20,9 @@ pub struct Options {
     pub login: Option<Login>,
     /// The limit for each wait, such as for pods to join, and for silence during a transfer. The default is 10 minutes.
     pub timeout: Duration,
+    /// The ids of the [risks](crate::Obstacle) that a restore, a recovery or SQL may take, such as `held-backup`. A change has
+    /// [its own](crate::ApplyOptions::allow).
+    pub allow: Vec<String>,
     listener: Callback<Listener>,
 }
 
@@ -35,6 +38,10 @@ impl Options {
     /// Returns how long a container lives that serves downloads. A download may take longer than any wait.
     pub(crate) fn helper_seconds(&self) -> u64 {
         self.timeout.as_secs().saturating_mul(3).clamp(3 * 3600, 1 << 30)
+    }
+
+    pub(crate) fn allows(&self, id: &str) -> bool {
+        self.allow.iter().any(|allowed| allowed == id)
     }
 
     pub(crate) fn report(&self, progress: Progress<'_>) {
@@ -68,6 +75,7 @@ impl Default for Options {
             namespace: None,
             login: None,
             timeout: Duration::from_mins(10),
+            allow: Vec::new(),
             listener: Callback(Arc::new(|_| {})),
         }
     }

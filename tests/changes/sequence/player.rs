@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 
+use rqchart::plan::ConsequenceKind;
 use rqchart_tests::advice::repairs;
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::workload::checks::{SETTLING, eventually, rows_are_in_a_backup};
@@ -15,6 +16,11 @@ use crate::report::Ending;
 
 /// The ids of `--allow` that a sequence accepts. Others stand for a cluster that doesn't work afterwards.
 const RISKS: [&str; 5] = ["data-lost", "becomes-ephemeral", "rows-diverge", "no-password", "locked-out"];
+
+/// Whether an id stands for a protection or an application that the change takes away.
+fn is_loss(id: &str) -> bool {
+    ConsequenceKind::ALL.iter().any(|kind| kind.is_loss() && kind.name() == id)
+}
 
 /// How a command has ended, and why.
 type Judged = Outcome<(Ending, String)>;
@@ -117,7 +123,7 @@ impl<'a> Player<'a> {
         let run_beside_client =
             |line: &str| write_during(&self.rows.writer, &[&clients[0], &clients[1]], || session.run(line));
         let mut answer = run_beside_client(&line)?;
-        if answer.code == 1 && answer.refusal().split(' ').all(|id| RISKS.contains(&id)) {
+        if answer.code == 1 && answer.refusal().split(' ').all(|id| RISKS.contains(&id) || is_loss(id)) {
             allowed = format!("--allow {}", answer.refusal().replace(' ', ","));
             line = format!("{line} {allowed}");
             answer = run_beside_client(&line)?;

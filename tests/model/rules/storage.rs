@@ -57,12 +57,16 @@ pub(super) fn cases() -> Vec<Case> {
             vec!["error invalid-value /storage/localVolumes/pathPrefix", "warning volume-owner /storage/localVolumes"],
         ),
         (
+            json!({ "storage": { "storageClassName": "a", "localVolumes": { "nodes": ["a", "b"] } } }),
+            vec!["error missing-key /storage/localVolumes/pathPrefix", "error missing-key /storage/localVolumes/nodes"],
+        ),
+        (
             json!({ "storage": { "storageClassName": "a", "localVolumes": { "pathPrefix": "/srv/.." } } }),
             vec!["warning volume-owner /storage/localVolumes"],
         ),
         (
             json!({
-                "storage": { "localVolumes": {}, "selector": { "matchLabels": { "a": "b" }, "matchExpressions": [
+                "storage": { "localVolumes": { "pathPrefix": "/srv/pv" }, "selector": { "matchLabels": { "a": "b" }, "matchExpressions": [
                     { "key": "a", "operator": "Exists" }, { "key": "c", "operator": "DoesNotExist" },
                 ] } },
                 "securityContext": { "runAsUser": 0, "runAsNonRoot": false },
@@ -71,7 +75,7 @@ pub(super) fn cases() -> Vec<Case> {
         ),
         (
             json!({
-                "storage": { "storageClassName": "a", "localVolumes": {}, "selector": { "matchExpressions": [
+                "storage": { "storageClassName": "a", "localVolumes": { "pathPrefix": "/srv/pv" }, "selector": { "matchExpressions": [
                     { "key": "a", "operator": "Exists" },
                 ] } },
                 "securityContext": { "runAsUser": 0, "runAsNonRoot": false },
@@ -79,13 +83,13 @@ pub(super) fn cases() -> Vec<Case> {
             vec!["error contradiction /storage/selector/matchExpressions"],
         ),
         (
-            json!({ "readers": { "replicas": 2 }, "storage": { "localVolumes": {}, "storageClassName": "a" } }),
+            json!({ "readers": { "replicas": 2 }, "storage": { "localVolumes": { "pathPrefix": "/srv/pv" }, "storageClassName": "a" } }),
             vec!["error contradiction /storage/localVolumes", "warning volume-owner /storage/localVolumes"],
         ),
         (
             json!({
                 "readers": { "replicas": 2, "storage": { "ephemeral": true } },
-                "storage": { "localVolumes": {}, "storageClassName": "a" },
+                "storage": { "localVolumes": { "pathPrefix": "/srv/pv" }, "storageClassName": "a" },
                 "podSecurityContext": { "runAsNonRoot": false, "runAsUser": 0 },
             }),
             vec![],

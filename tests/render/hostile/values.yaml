@@ -25,6 +25,7 @@ storage:
   localVolumes:
     namePrefix: dnsx03
     pathPrefix: /pathx01
+    nodes: [dnsx91, dnsx92, dnsx93]
 services:
   client:
     name: servicex01

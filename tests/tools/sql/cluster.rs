@@ -81,6 +81,10 @@ impl SqlEndpoint for Endpoint {
         Some(1 << 30)
     }
 
+    fn allows_random_values(&self) -> bool {
+        true
+    }
+
     fn has_large_stacks(&self) -> bool {
         false
     }

@@ -141,7 +141,7 @@ export interface Commands {
 }
 
 /** The kind of a consequence. Its name is stable. */
-export type ConsequenceKind = "first-install" | "rolling-restart" | "write-pause" | "partition-holds" | "scale-out" | "scale-in" | "readers-gone" | "version-change" | "scripts-change" | "retention-keeps" | "volume-left" | "objects-removed" | "restart-by-hand" | "update-stopped" | "immutable-field" | "selector-change" | "volume-expansion" | "volume-attributes" | "volume-change" | "disks-start-empty" | "claims-deleted" | "retention-deletes" | "scale-in-with-restart" | "members-stay" | "role-change" | "recovery" | "major-upgrade" | "no-way-back" | "downgrade" | "unknown-version" | "scale-with-upgrade" | "join-with-change" | "node-tls-change" | "ca-change" | "client-tls-change" | "auth-change" | "object-replaced" | "service-gone" | "port-change" | "autoscaler-takes-over" | "unknown-cluster" | "scale-in-loses-quorum" | "upgrade-skips" | "unsupported-version" | "downgrade-impossible" | "becomes-ephemeral" | "data-lost" | "recovery-while-stopped" | "addresses-change" | "data-left-behind" | "cluster-removed" | "volume-replaced" | "still-used" | "user-change" | "unsupported-change" | "unrendered-change" | "contents-deleted" | "rows-diverge" | "extension-added" | "backup-overwritten" | "cdc-permission" | "unknown-effect" | "new-warning" | "new-error" | "fewer-backups" | "protection-removed" | "exposed" | "restart-needed" | "digest-unchanged" | "pods-not-ready" | "no-quorum" | "claims-differ" | "storage-class-unfit" | "partition-left" | "other-manager" | "backup-store" | "access-change" | "resized-while-paused" | "backup-key" | "init-sql-ignored" | "password-change" | "changed-while-paused" | "needs-running-pods" | "no-backup" | "claims-reused" | "unknown-claims" | "stricter-placement" | "older-scripts" | "hook-runs" | "job-runs" | "object-kept" | "unknown-strategy" | "only-labelled" | "claim-abandoned" | "config-not-reloaded" | "rollout-shares-claim" | "scales-to-one" | "new-route" | "volume-pruned" | "application-removed" | "resource-pruned" | "generated-secret" | "secret-looks-generated" | "locked-out" | "mutual-node-tls" | "secrets-needed";
+export type ConsequenceKind = "first-install" | "rolling-restart" | "write-pause" | "partition-holds" | "scale-out" | "scale-in" | "readers-gone" | "version-change" | "scripts-change" | "retention-keeps" | "volume-left" | "objects-removed" | "restart-by-hand" | "update-stopped" | "immutable-field" | "selector-change" | "volume-expansion" | "volume-attributes" | "volume-change" | "disks-start-empty" | "claims-deleted" | "retention-deletes" | "scale-in-with-restart" | "members-stay" | "role-change" | "recovery" | "major-upgrade" | "no-way-back" | "downgrade" | "unknown-version" | "scale-with-upgrade" | "join-with-change" | "node-tls-change" | "ca-change" | "client-tls-change" | "auth-change" | "object-replaced" | "service-gone" | "port-change" | "autoscaler-takes-over" | "unknown-cluster" | "scale-in-loses-quorum" | "upgrade-skips" | "unsupported-version" | "downgrade-impossible" | "becomes-ephemeral" | "data-lost" | "recovery-while-stopped" | "addresses-change" | "data-left-behind" | "cluster-removed" | "volume-replaced" | "still-used" | "user-change" | "unsupported-change" | "unrendered-change" | "contents-deleted" | "rows-diverge" | "extension-added" | "backup-overwritten" | "cdc-permission" | "unknown-effect" | "new-warning" | "new-error" | "fewer-backups" | "protection-removed" | "exposed" | "restart-needed" | "digest-unchanged" | "pods-not-ready" | "no-quorum" | "claims-differ" | "storage-class-unfit" | "partition-left" | "other-manager" | "backup-store" | "access-change" | "resized-while-paused" | "backup-key" | "init-sql-ignored" | "password-change" | "changed-while-paused" | "needs-running-pods" | "no-backup" | "claims-reused" | "unknown-claims" | "stricter-placement" | "older-scripts" | "hook-runs" | "job-runs" | "object-kept" | "unknown-strategy" | "only-labelled" | "claim-abandoned" | "config-not-reloaded" | "rollout-shares-claim" | "scales-to-one" | "new-route" | "volume-pruned" | "application-removed" | "resource-pruned" | "generated-secret" | "secret-looks-generated" | "locked-out" | "mutual-node-tls" | "secrets-needed" | "users-removed" | "client-tls-removed" | "node-tls-removed" | "network-policy-removed" | "scheduled-backups-removed" | "automatic-backups-removed" | "backup-encryption-removed" | "open-to-outside" | "application-replaced";
 
 /** What an imported text contains. */
 export type Conversion = {
@@ -793,13 +793,15 @@ export type PlanAction = {
   cluster: PlanEndpoint;
   /** Whether clients may be writing. Then each row count may lie between those before and after the download. */
   allowsWrites: boolean;
+  /** Whether the release's Services are closed until a later action has loaded this backup, unless Helm owns them. */
+  closesServices?: boolean;
 } | {
   action: "load";
   /** The cluster. */
   cluster: PlanEndpoint;
   /** The StatefulSet that was backed up. */
   backup: ObjectRef;
-  /** Whether the cluster has one node, which can take a backup of any size. */
+  /** Whether the cluster has one node. */
   isSingleNode: boolean;
 } | {
   action: "run-hook";
@@ -864,12 +866,6 @@ export type PlanCondition = {
   cluster: PlanEndpoint;
   /** The Service. */
   service: ObjectRef;
-} | {
-  is: "backup-fits";
-  /** The StatefulSet that was backed up. */
-  backup: ObjectRef;
-  /** The limit. */
-  bytes: number;
 } | {
   is: "no-newer-rows";
   /** The cluster. */

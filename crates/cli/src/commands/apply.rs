@@ -33,9 +33,12 @@ pub(crate) struct ApplyArgs {
     /// Start with the values and the chart that the release has now, and change only the values that you give
     #[arg(long, alias = "reset-then-reuse-values", conflicts_with = "reset_values")]
     reuse_values: bool,
-    /// Start with the defaults, and don't warn about stored values that are left out
+    /// Start with the defaults, although that drops stored values. A run without a values file needs this flag for that
     #[arg(long)]
     reset_values: bool,
+    /// Keep the stored application: its manifests, its chart and custom. The database gets only the values that you give
+    #[arg(long, conflicts_with = "reuse_values")]
+    reuse_application: bool,
     /// Run the hooks of an upgrade although the application hasn't changed, as after the restore of an older backup
     #[arg(long, conflicts_with = "no_hooks")]
     run_hooks: bool,
@@ -44,14 +47,14 @@ pub(crate) struct ApplyArgs {
     create_namespace: bool,
     /// Start a new release with a backup from the store of backup.scheduled: its name, RELEASE.NAMESPACE for the newest backup of
     /// that release, or latest
-    #[arg(long, value_name = "BACKUP", conflicts_with_all = ["reuse_values", "dry_run", "create_namespace"])]
+    #[arg(long, value_name = "BACKUP", conflicts_with_all = ["reuse_values", "reuse_application", "dry_run", "create_namespace"])]
     from_copy: Option<String>,
     #[command(flatten)]
     chart: ChartArgs,
     /// Don't print the chart's NOTES.txt
     #[arg(long)]
     hide_notes: bool,
-    /// Treat warnings about the values as errors, and refuse to drop the release's own chart
+    /// Treat warnings about the values as errors
     #[arg(long)]
     strict: bool,
     // After the others, because their headings apply to all arguments that follow.
@@ -94,54 +97,47 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
     let place = PlaceArgs { chart: args.chart.clone(), ..PlaceArgs::default() };
     let mut releases = Releases::read(&place, &args.values)?;
     releases.single(None)?; // pulls the chart before anything else is started
-    let change = args.change.protecting_chart(args.strict);
-    let mut connection = args.connection.clone();
+    let mut connection = args.connection.allowing(args.change.allowed());
     let link = releases.sources.target();
     connection.namespace = connection.namespace.or(args.values.from_link.as_ref().map(|_| link.namespace));
     let name = args.release.clone().unwrap_or(link.name);
     connection.run(async |cluster| {
         let (reuses_values, target) =
             tokio::join!(Box::pin(args.check_verb(verb, &cluster, &name, &releases.sources)), cluster.target(&name));
-        let mut reuses_values = reuses_values?;
+        let reuses_values = reuses_values?;
         let target = target?;
         releases.place.namespace = Some(target.namespace);
         releases.place.kube_version = target.kube_version;
-        // This runs a second time if the user asks to keep the stored values.
-        loop {
-            let (mut drops_values, mut presets) = (false, Presets::Known(args.values.presets.clone()));
-            if args.from_copy.is_none() && !args.reset_values {
-                if reuses_values {
-                    releases.reuse(&Box::pin(cluster.current_values(&name)).await?)?;
-                }
-                let stored = StoredValues::read(&cluster, &name).await;
-                if reuses_values {
-                    presets = stored.map_or(Presets::Unknown, |stored| stored.presets_with(&args.values.presets));
-                } else if let Some(stored) = stored {
-                    let values = releases.single(Some(&name))?.values().into_values();
-                    drops_values = stored.warn_of_dropped(&values, releases.sources.has_file_with_content());
-                }
-            }
-            let renderer = releases.single(Some(&name))?.renderer;
-            releases.place.api_versions = Box::pin(cluster.target_for(&name, renderer.chart())).await?.api_versions;
-            let Some(desired) = args.render(&name, &releases)? else {
-                return Ok(Verdict::Findings);
-            };
-            let desired = desired.with_presets(presets);
-            let verdict = match &args.from_copy {
-                Some(backup) => Some(Box::pin(change.install_from_copy(&cluster, &desired, backup)).await?),
-                None => Box::pin(change.make_or_keep(&cluster, &desired, args.create_namespace, drops_values)).await?,
-            };
-            if let Some(verdict) = verdict {
-                if let Some(notes) = desired
-                    .notes()
-                    .filter(|_| verdict == Verdict::Fine && !args.change.is_dry_run() && !args.hide_notes)
-                {
-                    output::print(&report::printable_lines(&format!("\nNotes of the chart:\n{notes}")))?;
-                }
-                return Ok(verdict);
-            }
-            reuses_values = true;
+        let (mut dropped, mut presets) = (None, Presets::Known(args.values.presets.clone()));
+        if reuses_values {
+            releases.reuse(&Box::pin(cluster.current_values(&name)).await?)?;
+        } else if args.reuse_application {
+            releases.reuse_application(&Box::pin(cluster.current_application(&name)).await?)?;
         }
+        if args.from_copy.is_none() && !args.reset_values {
+            let stored = StoredValues::read(&cluster, &name).await;
+            if reuses_values {
+                presets = stored.map_or(Presets::Unknown, |stored| stored.presets_with(&args.values.presets));
+            } else if let Some(stored) = stored {
+                dropped =
+                    stored.check_dropped(&releases.single(Some(&name))?.values().into_values(), &releases.sources);
+            }
+        }
+        let renderer = releases.single(Some(&name))?.renderer;
+        releases.place.api_versions = Box::pin(cluster.target_for(&name, renderer.chart())).await?.api_versions;
+        let Some(desired) = args.render(&name, &releases)? else {
+            return Ok(Verdict::Findings);
+        };
+        let desired = desired.with_presets(presets);
+        let verdict = match &args.from_copy {
+            Some(backup) => Box::pin(args.change.install_from_copy(&cluster, &desired, backup)).await?,
+            None => Box::pin(args.change.make(&cluster, &desired, args.create_namespace, dropped.as_deref())).await?,
+        };
+        let is_done = verdict == Verdict::Fine && !args.change.is_dry_run();
+        if let Some(notes) = desired.notes().filter(|_| is_done && !args.hide_notes) {
+            output::print(&report::printable_lines(&format!("\nNotes of the chart:\n{notes}")))?;
+        }
+        Ok(verdict)
     })
 }
 

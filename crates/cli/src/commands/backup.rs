@@ -13,6 +13,7 @@ use crate::{live, output, report};
 
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("task").required(true), after_help = "Example: rqchart backup rqdb -n db -o rqdb.sqlite")]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(crate) struct BackupArgs {
     /// Save a backup of the leader's database to this new file. The file is created only if the backup is intact
     #[arg(short, long, value_name = "FILE", group = "task")]
@@ -20,6 +21,9 @@ pub(crate) struct BackupArgs {
     /// If no leader answers, or its database is damaged or outvoted, save the newest intact data of any pod, snapshot or volume. The command says which rows may be missing
     #[arg(long, conflicts_with_all = ["job", "list", "let_go"])]
     without_leader: bool,
+    /// Keep clients away until restore --if-unchanged has loaded this backup, and refuse if they go on writing. The steps of a plan use this
+    #[arg(long, requires = "output", conflicts_with_all = ["without_leader", "from_copy", "job", "list", "let_go"])]
+    for_restore: bool,
     /// Save this scheduled backup instead, decrypted and checked: a name from --list, RELEASE.NAMESPACE for the newest backup of
     /// another release, or latest. The database needn't run
     #[arg(long, value_name = "BACKUP", requires = "output", conflicts_with_all = ["without_leader", "job", "list", "let_go"])]
@@ -42,7 +46,7 @@ pub(crate) fn run(args: &BackupArgs) -> Result<Verdict, Failure> {
         return Err(Failure::new("a backup is verified first, so it can't go to standard output: name a file"));
     }
     args.cluster.run(async |cluster| {
-        if args.job || args.let_go.is_some() {
+        if args.job || args.for_restore || args.let_go.is_some() {
             live::name_cluster(&cluster);
         }
         let release = cluster.release(args.cluster.release.as_deref()).await?;
@@ -50,6 +54,8 @@ pub(crate) fn run(args: &BackupArgs) -> Result<Verdict, Failure> {
             let (content, source, gaps) = if let Some(copy) = args.from_copy.as_deref() {
                 let saved = release.save_scheduled_copy((copy != "latest").then_some(copy), file).await?;
                 (saved.content, format!(" It is the backup {}.", saved.name), Vec::new())
+            } else if args.for_restore {
+                (release.back_up_for_restore(file).await?, String::new(), Vec::new())
             } else if args.without_leader {
                 let newest = release.back_up_newest(file).await?;
                 (newest.content, format!(" It comes from {}.", newest.pod), newest.gaps)

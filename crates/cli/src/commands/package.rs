@@ -42,7 +42,7 @@ pub(crate) fn run(args: &PackageArgs) -> Result<Verdict, Failure> {
         chart = helmignore::apply(&chart, folder)?;
     }
     if let Some(name) = &args.values {
-        let text = files::read_text(name)?;
+        let text = files::check_pipe(name, files::read_text(name)?)?;
         let findings = check::values(&chart, files::display_name(name), &text)?;
         report::findings(&findings);
         if Verdict::from_findings(&findings, false) == Verdict::Findings {

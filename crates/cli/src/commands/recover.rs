@@ -7,7 +7,7 @@ use rqchart_live::internal::{ReleaseExt as _, StatusExt as _};
 use rqchart_live::{DiskState, Recovery};
 
 use crate::failure::Failure;
-use crate::live::{self, ClusterArgs, status_text, text};
+use crate::live::{self, ClusterArgs, RiskArgs, status_text, text};
 use crate::output;
 use crate::verdict::Verdict;
 
@@ -33,11 +33,13 @@ pub(crate) struct RecoverArgs {
     #[arg(short, long)]
     yes: bool,
     #[command(flatten)]
+    risks: RiskArgs,
+    #[command(flatten)]
     cluster: ClusterArgs,
 }
 
 pub(crate) fn run(args: &RecoverArgs) -> Result<Verdict, Failure> {
-    args.cluster.change_release(async |release| {
+    args.cluster.allowing(&args.risks).change_release(async |release| {
         let recovery = match (&args.rebuild, &args.move_pod) {
             (Some(pod), _) => release.prepare_rebuild(pod).await?,
             (_, Some(pod)) => release.prepare_move(pod).await?,

@@ -7,7 +7,7 @@ use rqchart_live::Source;
 use rqchart_live::internal::ReleaseExt as _;
 
 use crate::failure::Failure;
-use crate::live::{self, ClusterArgs, text};
+use crate::live::{self, ClusterArgs, RiskArgs, text};
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -16,6 +16,7 @@ use crate::{output, report};
 #[command(
     after_help = "Clients can't connect during the restore. If the command is interrupted, run it again. Until the backup is uploaded, you can give the restore up instead: rqchart status says how."
 )]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(crate) struct RestoreArgs {
     /// SQLite file to restore; it may be compressed with gzip
     #[arg(long, value_name = "FILE", group = "source")]
@@ -30,20 +31,31 @@ pub(crate) struct RestoreArgs {
     /// If no leader answers, or the disks are beyond repair, delete all pods and their disks, and start a new cluster from the backup
     #[arg(long)]
     start_over: bool,
+    /// Refuse if clients have changed the database since the backup was taken. The steps of a plan use this
+    #[arg(long, requires = "from", conflicts_with_all = ["from_copy", "start_over", "save_as"])]
+    if_unchanged: bool,
+    /// Only make the check of --if-unchanged
+    #[arg(long, requires = "if_unchanged")]
+    dry_run: bool,
     /// Don't ask for confirmation
     #[arg(short, long)]
     yes: bool,
+    #[command(flatten)]
+    risks: RiskArgs,
     #[command(flatten)]
     cluster: ClusterArgs,
 }
 
 pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
+    if let Some(file) = args.from.as_ref().filter(|_| args.if_unchanged) {
+        return restore_if_unchanged(args, file);
+    }
     let source = match (&args.from, args.from_copy.as_deref()) {
         (Some(file), _) => Source::File(file),
         (None, Some("latest") | None) => Source::LatestScheduled,
         (None, Some(name)) => Source::Scheduled(name),
     };
-    args.cluster.change_release(async |release| {
+    args.cluster.allowing(&args.risks).change_release(async |release| {
         let restore = if args.start_over { release.prepare_start_over(source).await? } else { release.prepare_restore(source).await? };
         let default = || release.name_for_saved(Path::new(""), &format!("{}-before-restore", release.name()));
         let save_as = args.save_as.clone().unwrap_or_else(default);
@@ -96,6 +108,26 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
             done.push_str(&format!("run the hooks of an upgrade:\n  {command}"));
         }
         output::print_prose(&done).map(|()| Verdict::Fine)
+    })
+}
+
+fn restore_if_unchanged(args: &RestoreArgs, file: &Path) -> Result<Verdict, Failure> {
+    args.cluster.change_release(async |release| {
+        let result = if args.dry_run {
+            release.check_unchanged(file).await?;
+            "No client has changed the database since the backup."
+        } else {
+            let name = release.name();
+            output::print_prose(&format!(
+                "{} replaces the data of {name}, unless clients have changed that since.",
+                file.display()
+            ))?;
+            live::confirm(args.yes).await?;
+            release.restore_if_unchanged(file).await?;
+            "Restored: each node has the rows of the backup."
+        };
+        live::end_bar();
+        output::print_prose(result).map(|()| Verdict::Fine)
     })
 }
 

@@ -67,7 +67,7 @@ enum FailOn {
     /// 3 if a change needs steps, 4 if one is dangerous, and 1 if one has no plan
     #[value(alias = "needs-steps")]
     Steps,
-    /// 4 if a change is dangerous, and 1 if one has no plan
+    /// 4 if a change is dangerous, and 1 if one has no plan because of its new side
     Dangerous,
 }
 
@@ -94,6 +94,10 @@ pub(crate) fn run(args: &ReviewArgs) -> Result<Verdict, Failure> {
     let changes: Vec<_> = changes.into_iter().flatten().collect();
     print_problems(&changes);
 
+    // A pull request that repairs a broken file must be able to pass.
+    let counted = changes.iter().filter(|it| args.fail_on != FailOn::Dangerous || !it.has_broken_old_side());
+    let verdict = counted.map(Change::verdict).max().unwrap_or(ReviewVerdict::Unchanged);
+
     let skipped = checkout.skipped().into_iter().map(Assumption::Skipped);
     let overrides_charts = inputs.new.charts.has_overridden();
     let mut review = Review::new(changes, pairs.len(), inputs.into_assumptions().chain(skipped).collect());
@@ -106,7 +110,7 @@ pub(crate) fn run(args: &ReviewArgs) -> Result<Verdict, Failure> {
     args.comment_file.iter().try_for_each(|path| write(path, review.comment()))?;
     args.verdict_file.iter().try_for_each(|path| write(path, review.verdict().id() + "\n"))?;
     output::print(&review.markdown())?;
-    Ok(match (review.verdict(), args.fail_on) {
+    Ok(match (verdict, args.fail_on) {
         (ReviewVerdict::NoPlan, FailOn::Steps | FailOn::Dangerous) => Verdict::Findings,
         (ReviewVerdict::Planned(PlanVerdict::Dangerous), FailOn::Steps | FailOn::Dangerous) => Verdict::Dangerous,
         (ReviewVerdict::Planned(PlanVerdict::NeedsSteps), FailOn::Steps) => Verdict::NeedsSteps,

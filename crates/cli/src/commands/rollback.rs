@@ -39,6 +39,6 @@ pub(crate) fn run(args: &RollbackArgs) -> Result<Verdict, Failure> {
         } else {
             Box::pin(cluster.earlier_state(&release, revision)).await?
         };
-        Box::pin(args.change.make(&cluster, &desired)).await
+        Box::pin(args.change.make(&cluster, &desired, false, None)).await
     })
 }

@@ -15,7 +15,7 @@ use serde_json::Value;
 
 use crate::failure::Failure;
 use crate::input::files;
-use crate::live::ClusterArgs;
+use crate::live::{ClusterArgs, RiskArgs};
 use crate::verdict::Verdict;
 use crate::{output, report};
 use screen::Screen;
@@ -23,7 +23,7 @@ use screen::Screen;
 // SQL runs on the leader. Without --user, the shell logs in as the user of the release's Secret who has the most permissions.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "With -c or -f, the exit code is 1 if a statement fails.\n\nIf each line of piped input is a whole statement or a dot command, the shell continues after a failure and exits with 0. Add --bail to stop instead. All other piped input runs as with -f."
+    after_help = "The first failure ends the input of -c, -f or a pipe. Its transaction is rolled back, and the exit code is 1."
 )]
 pub(crate) struct ShellArgs {
     /// Run this SQL, and print only its rows. It stops at the first statement that fails
@@ -38,9 +38,11 @@ pub(crate) struct ShellArgs {
     /// Run nothing if the result may differ from that of SQLite, or between the nodes
     #[arg(long)]
     strict: bool,
-    /// Stop piped input at the first failure, undo its transaction and exit with 1, as -f does
-    #[arg(long)]
-    bail: bool,
+    /// Has no effect: the shell always stops at the first failure
+    #[arg(long = "bail", hide = true)]
+    _bail: bool,
+    #[command(flatten)]
+    risks: RiskArgs,
     #[command(flatten)]
     cluster: ClusterArgs,
 }
@@ -55,12 +57,12 @@ enum Format {
 
 pub(crate) fn run(args: &ShellArgs) -> Result<Verdict, Failure> {
     let script = args.file.as_deref().map(read_script).transpose()?;
-    args.cluster.run_on_release(async |release| {
+    args.cluster.allowing(&args.risks).run_on_release(async |release| {
         let (sql, input) = match (script, &args.command) {
             (Some(sql), _) => (sql, SqlInput::Script),
             (None, Some(sql)) => (sql.clone(), SqlInput::Command),
             (None, None) if io::stdin().is_terminal() => (String::new(), SqlInput::Terminal),
-            (None, None) => read_pipe(args.bail).await?,
+            (None, None) => read_pipe().await?,
         };
         let screen = Screen { is_strict: args.strict, is_terminal: input == SqlInput::Terminal, ..Screen::default() };
         if input.is_console() {
@@ -82,12 +84,12 @@ fn read_script(file: &Path) -> Result<String, Failure> {
     files::to_text(&file.to_string_lossy(), &bytes)
 }
 
-async fn read_pipe(bails: bool) -> Result<(String, SqlInput), Failure> {
+async fn read_pipe() -> Result<(String, SqlInput), Failure> {
     match PipedInput::read(tokio::io::stdin()).await? {
         PipedInput::Sql(sql) => Ok((sql, SqlInput::Script)),
         PipedInput::Lines(lines) => {
             let lines = String::from_utf8(lines).map_err(|_| Failure::new("the input isn't UTF-8, so nothing has run"));
-            Ok((lines?, if bails { SqlInput::LinesUntilError } else { SqlInput::Lines }))
+            Ok((lines?, SqlInput::Lines))
         }
     }
 }
@@ -98,22 +100,17 @@ async fn run_console(release: &Release, lines: &str, input: SqlInput, mut screen
     let mut console = SqlConsole::new(endpoint);
     let result = if screen.is_terminal {
         output::print_prose(&format!("{greeting}End each statement with a semicolon."))?;
-        terminal::run(&mut console, &prompt, &mut screen).await
+        terminal::run(&mut console, &prompt, &mut screen).await.map(|()| true)
     } else {
         console.run(lines, input, &mut screen).await.map_err(Failure::from)
     };
     let closed = console.session.close().await;
-    result?;
+    let has_succeeded = result?;
     closed?;
-    let failures = console.failures().filter(|_| !screen.is_terminal);
-    if let Some(failures) = failures.as_ref().filter(|_| input == SqlInput::LinesUntilError) {
-        report::failure(&Failure::new(format!("{failures}, so --bail has stopped the input")));
-        return screen.failure.map_or(Ok(Verdict::Findings), Err);
+    if !has_succeeded {
+        report::failure(&Failure::new("the input has stopped at its first failure"));
     }
-    if let Some(failures) = failures {
-        report::warning(&format!("{failures}. Add --bail to stop at the first failure, and to exit with 1"));
-    }
-    screen.failure.map_or(Ok(Verdict::Fine), Err)
+    screen.failure.map_or(Ok(if has_succeeded { Verdict::Fine } else { Verdict::Findings }), Err)
 }
 
 async fn run_to_first_error(

@@ -1,4 +1,4 @@
-//! The results of the preflight checks for which `rqchart apply` refuses a change.
+//! The results of the preflight checks for which a command refuses its work.
 
 use super::Row;
 
@@ -76,13 +76,13 @@ pub(super) const ALL: &[Row] = &[
     ),
     (
         "dropped-chart",
-        "The release has a chart of its own, and this run with `--strict` would replace it by the built-in one. That deletes the application.",
-        "Add the line in the message to the values file: docs/packages.md. To keep only the database, add `--allow dropped-chart`.",
+        "The release has a chart of its own, and this run would replace it by the built-in one, or by one with another name. That deletes the application.",
+        "Add the line in the message to the values file: docs/packages.md. `--reuse-application` keeps the stored chart. If the change is intended, add `--allow dropped-chart`.",
     ),
     (
         "dropped-manifests",
         "The last run has got the application as manifests with `-f`, and this one has none, as after a failed `helm template`. That would delete the application.",
-        "Correct the command that renders them: docs/shipping.md. `--reuse-values` keeps the stored manifests. To keep only the database, add `--allow dropped-manifests`.",
+        "Correct the command that renders them: docs/shipping.md. `--reuse-application` keeps the stored manifests. To keep only the database, add `--allow dropped-manifests`.",
     ),
     (
         "no-password",
@@ -93,5 +93,45 @@ pub(super) const ALL: &[Row] = &[
         "incomplete-user",
         "A user in the Secret's users.json lacks `username`, `password` or `perms`, so the pods lock that user out.",
         "Write all three fields: docs/users.md. If that user needs no access, add `--allow incomplete-user`.",
+    ),
+    (
+        "unpinned-volumes",
+        "A first install has `storage.localVolumes`, and its pods could run on several nodes. A pod that moves to another node would find an empty folder there.",
+        "Name a node for each volume in `storage.localVolumes.nodes`. If all nodes share these folders, add `--allow unpinned-volumes`.",
+    ),
+    (
+        "random-values",
+        "SQL of `shell` would give many rows one random value. Or that SQL, or `initSql.text` at a first install, has a default or a trigger that gives each pod another random value.",
+        "Put the value into a write for each row: docs/sql.md#time-and-random-values. If the result is intended, add `--allow random-values`.",
+    ),
+    (
+        "held-backup",
+        "`--from-copy` would load the newest backup, but an earlier one is held, because the database has lost data after it.",
+        "Name the backup that you want: docs/backups.md#after-a-loss-of-data. To take the newest one, add `--allow held-backup`.",
+    ),
+    (
+        "clients-not-kept-away",
+        "`restore` can't close all Services, or clients go on writing. A write just before the load would be in no saved file.",
+        "Stop the clients: docs/backups.md#clients-are-kept-away. Then, or if such writes don't matter, add `--allow clients-not-kept-away`.",
+    ),
+    (
+        "data-not-saved",
+        "`recover` can't save the newest database before its repair.",
+        "Correct what the message names. To repair without that backup, add `--allow data-not-saved`.",
+    ),
+    (
+        "log-not-checked",
+        "`recover` has no room to try the survivor's Raft log on a copy. If that log ends inside a transaction, the recovery fails, and can lose rows.",
+        "Enlarge the volume: docs/changes.md#enlarge-volumes. To recover without the trial, add `--allow log-not-checked`.",
+    ),
+    (
+        "snapshot-not-checked",
+        "`recover` would delete a disk, but can't check the stored snapshot that the new disk gets. That snapshot may be damaged.",
+        "Correct what the message names, such as the RBAC permission `pods/exec`. Or take a backup, and add `--allow snapshot-not-checked`.",
+    ),
+    (
+        "dropped-values",
+        "The run has no values file, so stored values would fall back to their defaults.",
+        "Add `-f` with the values file, or `--reuse-values`. To drop these values, add `--reset-values`.",
     ),
 ];

@@ -72,6 +72,18 @@ pub(crate) fn relative_path(path: &Path, folder: &Path) -> PathBuf {
     up.chain(path.components().skip(common)).collect()
 }
 
+/// Passes the content of `-f` on, unless it is a pipe without any bytes. A shell goes on if the command before a pipe fails.
+pub(crate) fn check_pipe<T: AsRef<[u8]>>(name: &str, content: T) -> Result<T, Failure> {
+    let is_redirected_file = || name == "-" && Path::new("/dev/stdin").is_file();
+    if !content.as_ref().is_empty() || !is_pipe(name) || is_redirected_file() {
+        return Ok(content);
+    }
+    let name = display_name(name);
+    Err(Failure::new(format!(
+        "{name} is empty, so the command that writes it has probably failed. For no values, write `{{}}`"
+    )))
+}
+
 /// Returns whether a name is standard input or a pipe, such as that of `<(command)`.
 pub(crate) fn is_pipe(name: &str) -> bool {
     #[cfg(unix)]

@@ -11,7 +11,7 @@ use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::internal::rules::elsewhere::EMPTY_INPUT;
 use serde_json::Value;
 
-use super::files::{display_name, is_pipe};
+use super::files::{check_pipe, display_name, is_pipe};
 use crate::failure::Failure;
 use crate::flags::ValueArgs;
 use crate::report;
@@ -29,7 +29,7 @@ pub(crate) struct Sources<'a> {
     pub(crate) application: Application,
     /// For each `--set-file` the files that it names.
     set_files: Vec<Vec<Vec<u8>>>,
-    /// The names of the pipes that were empty.
+    /// The names of the pipes that had only white space, or nothing for `--set-file`.
     empty_pipes: Vec<String>,
 }
 
@@ -40,8 +40,8 @@ impl<'a> Sources<'a> {
         read_file: &mut dyn FnMut(&str) -> Result<Vec<u8>, Failure>,
     ) -> Result<Self, Failure> {
         let (mut failures, mut empty_pipes) = (Vec::new(), Vec::new());
-        let mut read = |name: &str| {
-            let content = read_file(name);
+        let mut read = |name: &str, is_values: bool| {
+            let content = read_file(name).and_then(|bytes| if is_values { check_pipe(name, bytes) } else { Ok(bytes) });
             match &content {
                 Err(failure) => failures.push(failure.to_string()),
                 Ok(bytes) if bytes.trim_ascii().is_empty() && is_pipe(name) => empty_pipes.push(name.to_owned()),
@@ -52,7 +52,7 @@ impl<'a> Sources<'a> {
         };
         let (mut files, mut application) = (Vec::new(), Application::default());
         for name in &args.files {
-            let bytes = read(name);
+            let bytes = read(name, true);
             match str::from_utf8(&bytes) {
                 Ok(text) if Application::accepts(text) => application.add(display_name(name), text),
                 _ => files.push((display_name(name), bytes)),
@@ -61,7 +61,7 @@ impl<'a> Sources<'a> {
         let layer = |name: &String| Ok((format!("--preset {name}"), preset(name)?));
         let presets = args.presets.iter().map(layer).collect::<Result<_, Failure>>()?;
         let set_file_paths = args.set_file.iter().map(|argument| values::set_file_paths(argument));
-        let set_files = set_file_paths.map(|paths| paths.iter().map(|path| read(path)).collect()).collect();
+        let set_files = set_file_paths.map(|paths| paths.iter().map(|path| read(path, false)).collect()).collect();
         let open = |link: &String| {
             let state = link::open(link)?;
             let text = state.text();
@@ -153,6 +153,16 @@ impl Sources<'_> {
 
     pub(crate) fn reuses(&self) -> bool {
         self.reused.is_some()
+    }
+
+    /// Returns the layers without `--set` and its relatives, which change single values.
+    pub(crate) fn file_layers(&self) -> Vec<Layer<'_>> {
+        self.layers().into_iter().filter(|layer| matches!(layer, Layer::File { .. })).collect()
+    }
+
+    /// Returns whether there is a values file or a link, which stand for all values.
+    pub(crate) fn has_file(&self) -> bool {
+        !self.files.is_empty() || self.link.is_some()
     }
 
     /// Returns whether a file of `-f` sets a value, or tries to.

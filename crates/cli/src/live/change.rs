@@ -12,15 +12,15 @@ use rqchart::internal::objects::ManifestExt as _;
 use rqchart_core::internal::diagnostic::closest;
 use rqchart_core::internal::plan::direct_text;
 use rqchart_live::internal::{
-    ApplyOptionsExt as _, ChangeExt as _, ClusterExt as _, DesiredExt as _, FirstCopy, NO_PASSWORD, RevisionExt as _,
-    hides_workloads,
+    ApplyOptionsExt as _, ChangeExt as _, ClusterExt as _, DROPPED_VALUES, DesiredExt as _, FirstCopy, NO_PASSWORD,
+    RevisionExt as _, hides_workloads,
 };
 use rqchart_live::{
-    ApplyOptions, Change, Cluster, Desired, Obstacle, Problem, ProblemKind, Proposal, Revision, Status, Unfinished,
+    ApplyOptions, Change, Cluster, Desired, Problem, ProblemKind, Proposal, Revision, Status, Unfinished,
     WorkloadStatus,
 };
 
-use super::question::{ask, confirm, declined, prompt};
+use super::question::{ask, confirm, prompt};
 use super::{allow, end_bar, name_cluster};
 use crate::failure::Failure;
 use crate::output::print_prose;
@@ -60,14 +60,12 @@ pub(crate) struct ChangeArgs {
     /// Run no Helm hooks
     #[arg(long, overrides_with = "no_hooks")]
     no_hooks: bool,
-    #[arg(skip)]
-    protects_chart: bool,
 }
 
 impl ChangeArgs {
-    /// Returns the same flags, and says whether a change may drop the release's own chart.
-    pub(crate) fn protecting_chart(&self, protects_chart: bool) -> Self {
-        Self { protects_chart, ..self.clone() }
+    /// Returns the ids of `--allow`.
+    pub(crate) fn allowed(&self) -> &[String] {
+        &self.allow
     }
 
     pub(crate) fn is_dry_run(&self) -> bool {
@@ -86,10 +84,7 @@ impl ChangeArgs {
         end_bar();
         if backup.was_loaded {
             print_prose(&format!("An earlier run has loaded {}, so it isn't loaded again.\n", backup.name))?;
-            return Ok(self
-                .run(cluster, desired, self.options(false), None, false)
-                .await?
-                .expect("keeping wasn't offered"));
+            return self.run(cluster, desired, self.options(false), None, None).await;
         }
         backup.content.warnings().iter().for_each(|warning| report::warning(warning));
         let content = super::text::content(&backup.content);
@@ -97,8 +92,7 @@ impl ChangeArgs {
             "{} is good: {content}. The new release starts with it, and is closed to clients until then.\n",
             backup.name
         ))?;
-        let options = self.options(false);
-        Ok(self.run(cluster, desired, options, Some(backup), false).await?.expect("keeping wasn't offered"))
+        self.run(cluster, desired, self.options(false), Some(backup), None).await
     }
 
     fn options(&self, create_namespace: bool) -> ApplyOptions {
@@ -111,7 +105,6 @@ impl ChangeArgs {
         }
         (options.wait, options.wait_for_jobs) = (self.wait, self.wait_for_jobs);
         (options.atomic, options.no_hooks) = (self.atomic, self.no_hooks);
-        options.protect_chart = self.protects_chart;
         options.create_namespace = create_namespace;
         options.accept_stranded_pods = true;
         if !self.yes {
@@ -130,20 +123,16 @@ impl ChangeArgs {
         allow::warnings(&self.allow)
     }
 
-    pub(crate) async fn make(&self, cluster: &Cluster, desired: &Desired) -> Result<Verdict, Failure> {
-        Ok(self.make_or_keep(cluster, desired, false, false).await?.expect("keeping wasn't offered"))
-    }
-
-    /// With `offers_keep`, a person can ask for the stored values instead. Returns `None` then.
-    pub(crate) async fn make_or_keep(
+    /// `dropped_values` refuses the change, and says which stored values it would drop.
+    pub(crate) async fn make(
         &self,
         cluster: &Cluster,
         desired: &Desired,
         create_namespace: bool,
-        offers_keep: bool,
-    ) -> Result<Option<Verdict>, Failure> {
+        dropped_values: Option<&str>,
+    ) -> Result<Verdict, Failure> {
         name_cluster(cluster);
-        self.run(cluster, desired, self.options(create_namespace), None, offers_keep).await
+        self.run(cluster, desired, self.options(create_namespace), None, dropped_values).await
     }
 
     /// Deploys the release, and reports the result. `backup` is the one that a new release starts from.
@@ -153,13 +142,13 @@ impl ChangeArgs {
         desired: &Desired,
         options: ApplyOptions,
         backup: Option<FirstCopy>,
-        offers_keep: bool,
-    ) -> Result<Option<Verdict>, Failure> {
+        dropped_values: Option<&str>,
+    ) -> Result<Verdict, Failure> {
         let options = backup.iter().cloned().fold(options, ApplyOptions::with_first_copy);
         let ask = |proposal| async move {
             let answer = match proposal {
                 Proposal::Finish(unfinished) => self.ask_to_finish(&unfinished).await,
-                Proposal::Apply(change) => self.ask_to_apply(cluster, desired, &change, offers_keep).await,
+                Proposal::Apply(change) => self.ask_to_apply(cluster, desired, &change, dropped_values).await,
                 _ => unreachable!("the CLI and rqchart-live have the same version"),
             };
             answer.map_or_else(|failure| Break(Err(failure)), |answer| answer.map_break(Ok))
@@ -172,13 +161,13 @@ impl ChangeArgs {
         if let Some(backup) = backup {
             print_prose(&format!("Restored: each node has the rows of {}.", backup.name))?;
         }
-        report_success(cluster, desired, deployed.change.as_deref(), &deployed.revision).await.map(Some)
+        report_success(cluster, desired, deployed.change.as_deref(), &deployed.revision).await
     }
 
     async fn ask_to_finish(&self, unfinished: &Unfinished) -> Result<Answer, Failure> {
         show_unfinished(unfinished)?;
         if self.dry_run {
-            return Ok(Break(Some(Verdict::Fine)));
+            return Ok(Break(Verdict::Fine));
         }
         confirm(self.yes).await.map(Continue)
     }
@@ -188,19 +177,19 @@ impl ChangeArgs {
         cluster: &Cluster,
         desired: &Desired,
         change: &Change,
-        offers_keep: bool,
+        dropped_values: Option<&str>,
     ) -> Result<Answer, Failure> {
         end_bar();
-        let refusal = show(cluster, desired, change)?;
+        let refusal = show(cluster, desired, change, dropped_values)?;
         if change.is_install() {
             Box::pin(name_other_releases(cluster, desired.release())).await;
         }
-        if refusal.is_some() {
-            return Ok(Break(refusal));
+        if let Some(verdict) = refusal {
+            return Ok(Break(verdict));
         }
         if self.dry_run {
             print_prose("\nAll preflight checks have passed. Nothing was changed, because this is a dry run.")?;
-            return Ok(Break(Some(Verdict::Fine)));
+            return Ok(Break(Verdict::Fine));
         }
         print_prose("\n")?;
         let no_password = change.allowed_obstacles().iter().find(|it| it.id == NO_PASSWORD);
@@ -212,21 +201,12 @@ impl ChangeArgs {
                 _ => Err(Failure::new("nothing was changed, because the answer wasn't open")),
             };
         }
-        let is_confirmed = self.yes || change.plan.steps.is_empty() && !self.take_over;
-        if is_confirmed || !offers_keep || !io::stdin().is_terminal() {
-            return confirm(is_confirmed).await.map(Continue);
-        }
-        let question = "Type keep to plan again with the stored values. Type yes to go on: ";
-        match tokio::task::spawn_blocking(|| prompt(question)).await.as_deref() {
-            Ok("yes") => Ok(Continue(())),
-            Ok("keep") => Ok(Break(None)),
-            _ => Err(declined()),
-        }
+        confirm(self.yes || change.plan.steps.is_empty() && !self.take_over).await.map(Continue)
     }
 }
 
-/// Whether to go on. A command that stops has a verdict, unless the person asks for the stored values.
-type Answer = ControlFlow<Option<Verdict>>;
+/// Whether to go on. A command that stops has a verdict.
+type Answer = ControlFlow<Verdict>;
 
 fn show_unfinished(unfinished: &Unfinished) -> Result<(), Failure> {
     let steps: String = unfinished.steps.iter().map(|step| format!("  - {step}\n")).collect();
@@ -235,7 +215,12 @@ fn show_unfinished(unfinished: &Unfinished) -> Result<(), Failure> {
 }
 
 /// Prints the plan. Returns a verdict if it can't be applied.
-fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<Verdict>, Failure> {
+fn show(
+    cluster: &Cluster,
+    desired: &Desired,
+    change: &Change,
+    dropped_values: Option<&str>,
+) -> Result<Option<Verdict>, Failure> {
     let release = format!("{} in {}", desired.release(), cluster.namespace());
     if let Some(owner) = &change.owner {
         if desired.objects().iter().any(rqchart::Manifest::is_prerendered) {
@@ -265,14 +250,14 @@ fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<
         print_prose(&format!("\nBefore it gets production data:\n{risks}"))?;
     }
     change.warnings.iter().for_each(|warning| report::warning(warning));
-    if change.obstacles.is_empty() {
+    if change.obstacles.is_empty() && dropped_values.is_none() {
         return Ok(None);
     }
     print_prose("\n")?;
-    for Obstacle { id, message, can_be_allowed, .. } in &change.obstacles {
-        let hint = if *can_be_allowed { format!("\n  hint: to go on anyway, add --allow {id}") } else { String::new() };
-        report::error(id, &format!("{message}{hint}"));
-    }
+    dropped_values.inspect(|message| report::error(DROPPED_VALUES, message));
+    change.obstacles.iter().for_each(|obstacle| report::error(obstacle.id, &obstacle.message));
+    let flags = Vec::from_iter(dropped_values.map(|_| "--reset-values"));
+    allow::way_on(&change.obstacles, &flags).inspect(|sentence| report::lines(sentence));
     print_prose("Nothing was changed.").map(|()| Some(Verdict::Findings))
 }
 

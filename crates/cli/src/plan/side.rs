@@ -287,17 +287,32 @@ pub(crate) fn template_command(release: &ReleaseArgs, values: &ValueArgs, search
     ];
     let single = single.iter().flat_map(|(flag, value)| value.iter().map(move |value| (*flag, value)));
     let repeated = repeated.iter().flat_map(|(flag, values)| values.iter().map(move |value| (*flag, value)));
-    let mut secrets = 0;
+    let mut printed = PrintedValues::new(search);
     for (flag, value) in single.chain(repeated) {
-        let word = if contains_secret(search, flag, value) {
-            secrets += 1;
-            with_variable(value, secrets)
-        } else {
-            quoted(value)
-        };
-        words.extend([flag.to_owned(), word]);
+        words.extend([flag.to_owned(), printed.word(flag, value)]);
     }
     Source::Rqchart(words.join(" "))
+}
+
+/// Writes the values of a command's flags, with a variable for each secret.
+pub(crate) struct PrintedValues {
+    search: SecretSearch,
+    secrets: u32,
+}
+
+impl PrintedValues {
+    pub(crate) fn new(search: SecretSearch) -> Self {
+        Self { search, secrets: 0 }
+    }
+
+    /// Returns the value of a flag as a shell word.
+    pub(crate) fn word(&mut self, flag: &str, value: &str) -> String {
+        if !contains_secret(self.search, flag, value) {
+            return quoted(value);
+        }
+        self.secrets += 1;
+        with_variable(value, self.secrets)
+    }
 }
 
 fn contains_secret(search: SecretSearch, flag: &str, value: &str) -> bool {

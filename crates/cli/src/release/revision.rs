@@ -4,7 +4,9 @@ use std::path::Path;
 
 use rqchart::internal::chart::ChartReference;
 use rqchart::internal::resolve_path;
+use rqchart::values;
 use rqchart_live::internal::CurrentValues;
+use serde_json::{Value, json};
 
 use super::charts::LoadedChart;
 use super::{ReleaseInput, Releases};
@@ -23,6 +25,22 @@ impl Releases<'_> {
     /// Starts from the values that a running release has, and from its chart unless the command names one.
     pub(crate) fn reuse(&mut self, current: &CurrentValues) -> Result<(), Failure> {
         note(&format!("reusing the values of {}", current.origin));
+        let values = self.reuse_chart_and_manifests(current)?;
+        self.sources.reuse(&values);
+        Ok(())
+    }
+
+    /// Takes only the application from a running release. Its values count unless a values file has `custom`.
+    pub(crate) fn reuse_application(&mut self, current: &CurrentValues) -> Result<(), Failure> {
+        note(&format!("reusing the application of {}", current.origin));
+        let values = self.reuse_chart_and_manifests(current)?;
+        let has_own = values::merge(&self.sources.file_layers()).values().get("custom").is_some();
+        self.sources.reuse(&if has_own { json!({}) } else { values });
+        Ok(())
+    }
+
+    /// Returns the stored values for the chart that the release gets.
+    fn reuse_chart_and_manifests(&mut self, current: &CurrentValues) -> Result<Value, Failure> {
         if !self.single(None)?.names_chart()
             && let Some(chart) = current.chart()?
         {
@@ -30,10 +48,8 @@ impl Releases<'_> {
             let source = current.chart_source().map(str::to_owned);
             self.stored_chart = Some(StoredChart { chart: LoadedChart::prepare(chart, None)?, source });
         }
-        let values = current.values_for(self.single(None)?.chart());
-        self.sources.reuse(&values);
         self.sources.reuse_application(current.application());
-        Ok(())
+        Ok(current.values_for(self.single(None)?.chart()))
     }
 
     /// Returns the value of the key `chart` that would name a release's chart in its last values file.

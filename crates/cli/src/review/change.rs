@@ -66,6 +66,10 @@ pub(crate) struct NoPlanReason {
 }
 
 impl Change {
+    pub(crate) fn has_broken_old_side(&self) -> bool {
+        self.plan.as_ref().is_err_and(|reason| reason.side == OLD)
+    }
+
     pub(crate) fn verdict(&self) -> ReviewVerdict {
         self.plan.as_ref().map_or(ReviewVerdict::NoPlan, |plan| ReviewVerdict::Planned(plan.verdict))
     }

@@ -140,17 +140,21 @@ fn debug_logs_each_request_without_credentials() {
 }
 
 #[test]
-fn an_empty_pipe_is_a_warning_and_an_empty_file_a_note() {
+fn an_empty_pipe_is_an_error_and_an_empty_file_a_note() {
     let workdir = Workdir::new();
     check(
         &workdir,
         &[
-            ("false | rqchart template -f - --strict", 1, "warning[missing-key]: <stdin> is empty"),
-            ("mkfifo pipe; : >pipe & rqchart lint -f pipe", 0, "warning[missing-key]: pipe is empty"),
+            ("false | rqchart template -f -", 2, "error: <stdin> is empty"),
+            ("false | rqchart package -f -", 2, "error: <stdin> is empty"),
+            ("echo {} >a; false | rqchart plan a -f -", 2, "error: <stdin> is empty"),
+            ("mkfifo pipe; : >pipe & rqchart lint -f pipe", 2, "error: pipe is empty"),
+            ("echo | rqchart template -f - --strict", 1, "warning[missing-key]: <stdin> is empty"),
+            (": >empty; rqchart template -f - <empty", 0, "kind: StatefulSet"),
             (": >empty; rqchart lint -f empty --strict", 0, "note: empty is empty"),
         ],
     );
-    workdir.run("echo '# nothing' | rqchart lint -f - && false | rqchart lint -f - --allow empty-input").success();
+    workdir.run("echo '# nothing' | rqchart lint -f - && echo | rqchart lint -f - --allow empty-input").success();
 }
 
 /// Returns the first line of each finding for a password, and more values.

@@ -98,10 +98,10 @@ fn a_script_from_values_runs_in_any_cluster() {
 }
 
 #[test]
-fn only_a_plan_for_people_backs_up_with_rqchart() {
+fn only_a_plan_for_people_takes_a_precaution_with_rqchart() {
     let workdir = Workdir::with_values("{}");
     for (format, is_for_people) in [("text", true), ("markdown", true), ("script", false), ("json", false)] {
-        let change = "values.yaml values.yaml --set rqlite.foreignKeys=true -r rqdb -n db --context prod";
+        let change = "values.yaml values.yaml --set priorityClassName=a -r rqdb -n db --context prod";
         let run = workdir.run(&format!("rqchart plan {change} -o {format}"));
         let commands = ["rqchart backup rqdb -n db -o rqdb.sqlite --context prod", "/db/backup"];
         assert_eq!(commands.map(|it| run.stdout().contains(it)), [is_for_people, !is_for_people], "{run}");

@@ -149,6 +149,10 @@ fn a_fleet_has_namespaces_and_values_of_folders() {
 fn a_release_without_a_plan_is_the_worst() {
     let (broken, expected) = ("echo 'replicas: x' > clusters/shop.yaml", ["no plan: clusters/shop.yaml"]);
     assert!(check(&repository(broken, SCALE_IN), FILES, 1, &expected).contains("the old side has errors"));
+    let dangerous = format!("{FILES} --fail-on dangerous");
+    check(&repository(broken, SCALE_IN), &dangerous, 0, &expected);
+    let with_removal = [expected[0], "dangerous: clusters/blog.yaml is removed"];
+    check(&repository(broken, &format!("{SCALE_IN}; rm clusters/blog.yaml")), &dangerous, 4, &with_removal);
     let workdir = repository("true", &format!("{broken}; rm clusters/blog.yaml"));
     let expected = [expected[0], "dangerous: clusters/blog.yaml is removed"];
     check(&workdir, &format!("{FILES} --fail-on dangerous"), 1, &expected);

@@ -27,9 +27,8 @@ fn findings_name_standard_input() {
     !   hint: write a number from 1 to 999
     exit 1
     $ rqchart lint rqdb -f - <&-
-    ! warning[missing-key]: <stdin> is empty, so the command that writes it has probably failed
-    !   hint: check that command, and add --strict to stop here. For no values, write `{}`
-    !   rule: empty-input
+    ! error: <stdin> is empty, so the command that writes it has probably failed. For no values, write `{}`
+    exit 2
     $ echo replicas: 3 | rqchart lint rqdb -f - -f -
     ! error: standard input can be read only once, but `-` names it twice
     exit 2

@@ -208,6 +208,11 @@ impl<'a> Draft<'a> {
         );
     }
 
+    /// Whether a step asks a person about a kind of consequence. For a loss, `rqchart apply` needs `--allow` instead.
+    pub(super) fn asks_about(&self, kind: ConsequenceKind) -> bool {
+        !(self.context.is_direct && kind.is_loss())
+    }
+
     /// Asks for a backup of the voters' data.
     pub(super) fn back_up(&mut self, set: &'a Set) {
         if set.voting() > 0 || set.is_foreign_rqlite() {

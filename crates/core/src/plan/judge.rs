@@ -44,6 +44,7 @@ const RULES: &[fn(&mut Draft<'_>)] = &[
     membership::votes,
     volumes::refused_fields,
     volumes::retention,
+    access::lost_protections,
     access::node_tls,
     access::ca,
     access::clients,

@@ -31,10 +31,10 @@ pub impl Step {
 
     /// Replaces the commands of a backup by `rqchart backup`, for a person who has that program. It finds the user itself.
     fn use_rqchart_backup(&mut self, context: &KubeContext) {
-        if let [Action::BackUp { cluster, .. }] = &self.actions[..]
+        if let [Action::BackUp { cluster, closes_services: false, .. }] = &self.actions[..]
             && cluster.has_scripts
         {
-            self.commands = vec![Shell { context, script: None }.back_up_with_rqchart(cluster)];
+            self.commands = vec![Shell { context, script: None }.back_up_with_rqchart(cluster, "")];
             "Back up the data, and verify the backup".clone_into(&mut self.text);
         }
     }
@@ -79,8 +79,11 @@ impl Shell<'_> {
                 self.replace_pods(pods, *upwards, claim.as_deref(), except)
             }
             Action::RemoveMembers { cluster, members } => self.remove_members(cluster, members),
-            Action::BackUp { cluster, allows_writes } => return self.back_up(cluster, *allows_writes),
-            Action::Load { cluster, backup, is_single_node } => return self.load(cluster, backup, *is_single_node),
+            Action::BackUp { cluster, closes_services: true, .. } => {
+                self.back_up_with_rqchart(cluster, " --for-restore")
+            }
+            Action::BackUp { cluster, allows_writes, .. } => return self.back_up(cluster, *allows_writes),
+            Action::Load { cluster, backup, .. } => self.restore_if_unchanged(cluster, backup, "--yes"),
         };
         vec![command]
     }
@@ -97,10 +100,6 @@ impl Shell<'_> {
             Condition::RolledOut { set } => self.on_one("rollout status", set, timeout),
             Condition::Stable { pod } => self.stays_up(pod),
             Condition::Answers { cluster, service } => self.answers(cluster, service),
-            Condition::BackupFits { backup, bytes } => {
-                let fits = self.backup_fits(backup, (*bytes).into());
-                format!("{fits} || ! echo 'the backup is too large for these commands: use rqchart apply'")
-            }
             Condition::DataFits { backup, bytes } => self.backup_fits(backup, *bytes),
             Condition::NoNewerRows { cluster, backup } => self.no_newer_rows(cluster, backup),
             Condition::WorkloadsReady { workloads } => self.wait_for_workloads(workloads, timeout),

@@ -175,7 +175,7 @@ stored_as! {
             "except" => except: Vec<u32> [omit "Vec::is_empty"],
         },
         "remove-members" => RemoveMembers { "cluster" => cluster: StoredEndpoint, "members" => members: Vec<String> },
-        "back-up" => BackUp { "cluster" => cluster: StoredEndpoint, "allowsWrites" => allows_writes: bool },
+        "back-up" => BackUp { "cluster" => cluster: StoredEndpoint, "allowsWrites" => allows_writes: bool, "closesServices" => closes_services: bool [omit "std::ops::Not::not"] },
         "load" => Load {
             "cluster" => cluster: StoredEndpoint,
             "backup" => backup: StoredRef,
@@ -199,7 +199,6 @@ stored_as! {
         "rolled-out" => RolledOut { "set" => set: StoredRef },
         "stable" => Stable { "pod" => pod: StoredRef },
         "answers" => Answers { "cluster" => cluster: StoredEndpoint, "service" => service: StoredRef },
-        "backup-fits" => BackupFits { "backup" => backup: StoredRef, "bytes" => bytes: u32 },
         "no-newer-rows" => NoNewerRows { "cluster" => cluster: StoredEndpoint, "backup" => backup: StoredRef },
         "data-fits" => DataFits { "backup" => backup: StoredRef, "bytes" => bytes: u64 },
         "workloads-ready" => WorkloadsReady { "workloads" => workloads: Vec<StoredRef> },

@@ -46,10 +46,25 @@ pub(super) fn network_file_system(topology: &Topology, findings: &mut Vec<Findin
 
 pub(super) fn local_volumes(topology: &Topology, findings: &mut Vec<Finding>) {
     let storage = &topology.voters.storage;
-    let Some(first) = storage.local_volumes.first() else { return };
-    if contains_parent(&first.path) {
-        let path = "/storage/localVolumes/pathPrefix";
-        findings.error(Code::InvalidValue, path, "the path must not contain `..`");
+    let Some(local) = topology.settings.local_volumes.as_ref().filter(|_| !storage.ephemeral) else { return };
+    let path = "/storage/localVolumes/pathPrefix";
+    match &local.path_prefix {
+        None => {
+            let hint = "for new volumes, name a folder that survives a reboot, such as /var/lib/rqlite/pv. If the volumes exist \
+                        already, write pathPrefix: /tmp/pv, where their data is";
+            findings.error(Code::MissingKey, path, "the volumes need a folder on the nodes").hint(hint);
+        }
+        Some(prefix) if contains_parent(&format!("{prefix}0")) => {
+            findings.error(Code::InvalidValue, path, "the path must not contain `..`");
+        }
+        Some(_) => {}
+    }
+    let (nodes, volumes) = (local.nodes.len(), topology.voters.members.len());
+    if (1..volumes).contains(&nodes) {
+        let message = format!("the list has {nodes} of the {volumes} nodes that the volumes need");
+        findings
+            .error(Code::MissingKey, "/storage/localVolumes/nodes", message)
+            .hint("name one for each replica. A node may repeat");
     }
     if storage.storage_class_name.is_none() {
         let message = "without a StorageClass, PersistentVolumeClaims get the cluster's default one and never bind to localVolumes";

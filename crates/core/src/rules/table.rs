@@ -366,7 +366,7 @@ pub mod elsewhere {
 
     statics! {
         EMPTY_INPUT "empty-input" [MissingKey]
-            "A pipe with values is empty, so the command that writes into it has probably failed."
+            "A pipe has only white space, or nothing for --set-file. So the command that writes into it has probably failed."
         UNREAD_VALUES "unread-values" [UnusedValue]
             "`lint` has taken a folder with values for the name of a release, and has checked only the defaults."
         UNREAD_CHART "unread-chart" [UnusedValue]

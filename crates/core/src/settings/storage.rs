@@ -116,14 +116,17 @@ pub struct LocalVolumes {
     /// The start of the volumes' names. A number from 0 follows.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "storage", "effect": "none" }))]
     pub name_prefix: DnsLabel,
-    /// The start of the volumes' paths on the node. A number from 0 follows.
+    /// The start of the volumes' paths on the node, such as /var/lib/rqlite/pv. A number from 0 follows. It is required.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "storage", "effect": "none" }))]
-    pub path_prefix: AbsolutePath,
+    pub path_prefix: Option<AbsolutePath>,
+    /// The node of each volume, by its label kubernetes.io/hostname. Without them, a pod that moves to another node finds an empty folder.
+    #[schemars(extend("x-rqchart" = { "level": "expert", "group": "storage", "effect": "none" }))]
+    pub nodes: Vec<DnsName>,
 }
 
 impl Default for LocalVolumes {
     fn default() -> Self {
-        Self { name_prefix: DnsLabel::known("pv"), path_prefix: AbsolutePath::known("/tmp/pv") }
+        Self { name_prefix: DnsLabel::known("pv"), path_prefix: None, nodes: Vec::new() }
     }
 }
 

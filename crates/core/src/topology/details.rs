@@ -17,7 +17,7 @@ use super::services::Services;
 use super::sets::PodSet;
 use crate::release::{ApiVersions, KubeVersion};
 use crate::rqlited::Version;
-use crate::settings::{self, Extension, InitSql, Metrics, Patch, Raft, Readers, Recovery, Restore};
+use crate::settings::{self, Extension, InitSql, LocalVolumes, Metrics, Patch, Raft, Readers, Recovery, Restore};
 
 /// The input of the templates and the rules. A topology dereferences to it, for reading only.
 #[derive(Debug, Clone, PartialEq)]
@@ -81,6 +81,8 @@ pub struct Settings {
     pub restore: Restore,
     /// The settings of `initSql`.
     pub init_sql: InitSql,
+    /// The settings of `storage.localVolumes`.
+    pub local_volumes: Option<LocalVolumes>,
     /// The settings of `rqlite.extensions`.
     pub extensions: Vec<Extension>,
     /// `rqlite.database.maxReadOnlyConnections`.

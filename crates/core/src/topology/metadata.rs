@@ -69,9 +69,13 @@ impl Metadata {
         merge(&self.annotations, own)
     }
 
-    /// Returns the annotations of objects that Helm and Argo CD keep when they remove the release.
+    /// Returns the annotations of objects that Helm, Argo CD and Flux keep when they remove the release.
     pub fn kept_annotations(&self) -> BTreeMap<String, String> {
-        let keep = [("helm.sh/resource-policy", "keep"), (ARGO_CD_OPTIONS, ARGO_CD_KEEP)];
+        let keep = [
+            ("helm.sh/resource-policy", "keep"),
+            (ARGO_CD_OPTIONS, ARGO_CD_KEEP),
+            ("kustomize.toolkit.fluxcd.io/prune", "disabled"),
+        ];
         extended(&self.annotations, from_pairs(&keep))
     }
 

@@ -63,6 +63,8 @@ pub struct LocalVolume {
     pub name: String,
     /// The folder on the node.
     pub path: String,
+    /// The host name of that node, if the volume is pinned.
+    pub node: Option<String>,
 }
 
 impl Storage {
@@ -70,8 +72,9 @@ impl Storage {
         let storage = values.storage.clone();
         let local = storage.local_volumes.filter(|_| !storage.ephemeral);
         let local_volume = |Member { ordinal, .. }: &Member| {
-            let LocalVolumes { name_prefix, path_prefix } = local.as_ref()?;
-            Some(LocalVolume { name: format!("{name_prefix}{ordinal}"), path: format!("{path_prefix}{ordinal}") })
+            let LocalVolumes { name_prefix, path_prefix, nodes } = local.as_ref()?;
+            let (name, path) = (format!("{name_prefix}{ordinal}"), format!("{}{ordinal}", path_prefix.as_ref()?));
+            Some(LocalVolume { name, path, node: nodes.get(*ordinal as usize).map(ToString::to_string) })
         };
         let extra_claims = &values.extra_volume_claim_templates;
         Self {

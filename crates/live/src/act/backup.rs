@@ -237,6 +237,15 @@ impl Release {
     }
 }
 
+/// Returns the state of a node that has applied a log index.
+pub(crate) async fn state_after(node: &Node, index: u64) -> Result<NodeState> {
+    let state = node.state().await?;
+    if state.database_index.max(state.snapshot_index) < index {
+        return Err(Error::failed(format!("{} hasn't caught up", node.pod)));
+    }
+    Ok(state)
+}
+
 /// A node applies an entry only when a leader has said that it is committed. After a restart, that is all since its last snapshot.
 fn unapplied(pod: &str, state: &NodeState) -> Option<String> {
     let entries = state.last_entry.1.saturating_sub(state.applied_index);

@@ -4,11 +4,14 @@ use std::path::Path;
 use std::time::Duration;
 
 use k8s_openapi::api::apps::v1::StatefulSet;
+use rqchart::Manifest;
 
 use crate::connect::gate::Reason;
+use crate::connect::guard::Guard;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Node, NodeState};
 use crate::error::{Result, permitted};
+use crate::judge::change::ids::CLIENTS_NOT_KEPT_AWAY;
 use crate::observe::content::Content;
 use crate::observe::observation::Observation;
 
@@ -19,6 +22,7 @@ const QUIET_PERIOD: Duration = Duration::from_secs(3);
 #[derive(Debug, Clone)]
 pub(crate) struct Position {
     leader: String,
+    pub(crate) term: u64,
     pub(crate) last_index: u64,
     /// The last entry that has changed the database.
     pub(crate) write_index: u64,
@@ -26,7 +30,8 @@ pub(crate) struct Position {
 
 impl Position {
     pub(crate) fn new(leader: &Node, state: &NodeState) -> Self {
-        Self { leader: leader.pod.clone(), last_index: state.last_entry.1, write_index: state.write_index }
+        let (term, last_index) = state.last_entry;
+        Self { leader: leader.pod.clone(), term, last_index, write_index: state.write_index }
     }
 
     /// Whether nobody has written since. Another leader can count differently, so that proves nothing.
@@ -49,12 +54,24 @@ impl Release {
 
     /// Returns whether that was possible.
     pub(crate) async fn close_services(&self) -> Result<bool> {
+        let (guard, sets) = self.guard_and_sets().await?;
+        self.gate().close(&guard, &sets, Reason::ReplacingData).await
+    }
+
+    /// Fails if a Service would stay open, unless the options allow that.
+    pub(crate) async fn check_services_can_close(&self) -> Result<()> {
+        let (guard, sets) = self.guard_and_sets().await?;
+        let gaps = self.gate().gaps(&guard, &sets).await?;
+        if gaps.is_empty() { Ok(()) } else { self.options.require_allowed(CLIENTS_NOT_KEPT_AWAY, &gaps.join("\n")) }
+    }
+
+    async fn guard_and_sets(&self) -> Result<(Guard, Vec<Manifest>)> {
         let guard = self.options.retry(|| self.guard()).await?;
         let mut sets = Vec::new();
         for set in &self.sets {
             sets.push(self.options.retry(|| self.api.require::<StatefulSet>(&set.name)).await?);
         }
-        self.gate().close(&guard, &sets, Reason::ReplacingData).await
+        Ok((guard, sets))
     }
 
     /// Looks twice, because the nodes take a moment to stop routing a Service.

@@ -48,7 +48,9 @@ impl Cluster {
         let is_needed = |it: &&Manifest| NEEDED.contains(&it.known_kind()) && it.namespace == cron_job.namespace;
         let needed: Vec<_> = desired.objects.iter().filter(is_needed).cloned().collect();
         let jobs = self.jobs(&desired.release);
-        let (name, file, content) = self.with_objects(&needed, Box::pin(newest::fetch(&jobs, &cron_job, copy))).await?;
+        let backup = self.with_objects(&needed, Box::pin(newest::fetch(&jobs, &cron_job, copy))).await?;
+        self.options.check_held(&backup)?;
+        let newest::Fetched { name, file, content, .. } = backup;
         let warnings = self.warn_of_uploads(desired, &name).await?;
         Ok(FirstCopy { name, content, warnings, was_loaded, file, cron_job, needed })
     }

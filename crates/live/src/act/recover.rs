@@ -20,6 +20,7 @@ use serde_json::json;
 
 use crate::connect::release::Release;
 use crate::error::{Error, ErrorKind, Result};
+use crate::judge::change::ids::{DATA_NOT_SAVED, SNAPSHOT_NOT_CHECKED};
 use crate::judge::comparison::Comparison;
 use crate::judge::diagnosis::diagnose;
 use crate::judge::recovery::{self, Action, Recovery};
@@ -88,7 +89,7 @@ impl Release {
             self.check_snapshot_of(&mut examination, pod).await; // it may be the reason
         }
         self.check_sources(&mut examination, Some(pod)).await;
-        recovery::rebuild(&examination.diagnosis(), pod)
+        self.check_snapshot_risk(recovery::rebuild(&examination.diagnosis(), pod)?)
     }
 
     /// Proposes to give up Kubernetes nodes. The caller vouches that these machines are off, and won't return.
@@ -111,7 +112,19 @@ impl Release {
         }
         let mut examination = self.examine_databases(current).await?;
         self.check_sources(&mut examination, Some(pod)).await;
-        recovery::propose_move(&examination.current.seen, plan, Some(&examination.diagnosis()))
+        self.check_snapshot_risk(recovery::propose_move(
+            &examination.current.seen,
+            plan,
+            Some(&examination.diagnosis()),
+        )?)
+    }
+
+    /// Refuses to delete a disk whose successor may get a snapshot that wasn't checked.
+    fn check_snapshot_risk(&self, recovery: Recovery) -> Result<Recovery> {
+        if let Some(risk) = &recovery.unchecked_snapshot {
+            self.options.require_allowed(SNAPSHOT_NOT_CHECKED, risk)?;
+        }
+        Ok(recovery)
     }
 
     /// Makes a repair, waits until the pods are members, and checks and compares their rows. Pods that stay down for another
@@ -123,7 +136,8 @@ impl Release {
     /// If this is interrupted, no data is lost, and a second run finishes the work.
     ///
     /// # Errors
-    /// If another run is changing the release, the cluster has changed since the proposal, or a step fails.
+    /// If another run is changing the release, the cluster has changed since the proposal, or a step fails. Also if the data
+    /// can't be saved or the log can't be tried, unless [`Options::allow`](crate::Options::allow) has the id in the error.
     ///
     /// # Example
     ///
@@ -206,22 +220,22 @@ impl Release {
         self.options.retry(attempt).await
     }
 
-    /// Saves the newest database if there is no leader. A failure doesn't stop the repair, which leaves that disk in place.
+    /// Saves the newest database if there is no leader.
     async fn save_before_repair(&self, file: &Path) -> Result<()> {
         let current = self.observe().await?;
         let Some((pod, state)) = outage::newest(&current.seen).filter(|_| current.seen.leader().is_none()) else {
             return Ok(());
         };
         self.options.step(&format!("Saving the data of {} in {}", pod.name, file.display()));
-        let warn = |error: Error| self.options.warn(&format!("no backup was saved: {error}"));
-        match self.save_follower(&current, pod, state, file).await {
-            Ok(copy) => copy.gaps.iter().for_each(|gap| self.options.step(&format!("  {gap}"))),
-            Err(error) if error.is_damage() => {
-                self.save_all_copies(file, false).boxed().await.map_or_else(warn, drop);
+        let saved = match self.save_follower(&current, pod, state, file).await {
+            Ok(copy) => {
+                copy.gaps.iter().for_each(|gap| self.options.step(&format!("  {gap}")));
+                Ok(())
             }
-            Err(error) => warn(error),
-        }
-        Ok(())
+            Err(error) if error.is_damage() => self.save_all_copies(file, false).boxed().await.map(drop),
+            Err(error) => Err(error),
+        };
+        saved.or_else(|error| self.options.accept_risk(DATA_NOT_SAVED, &format!("no backup was saved: {error}")))
     }
 
     /// Notes on the StatefulSet that a rebuild hasn't helped a pod, so that `status` doesn't advise another. `None` removes the note.

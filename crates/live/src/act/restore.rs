@@ -6,6 +6,7 @@ mod load;
 mod single;
 mod staged_wals;
 mod start_over;
+mod unchanged;
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -18,6 +19,7 @@ use crate::connect::release::Release;
 use crate::connect::rqlite::{Node, NodeState};
 use crate::error::{Error, Result, permitted};
 use crate::judge::change::backups::backup_job;
+use crate::judge::change::ids::CLIENTS_NOT_KEPT_AWAY;
 use crate::judge::change::resume::end_wait;
 use crate::judge::diagnosis::diagnose;
 use crate::judge::room;
@@ -68,8 +70,15 @@ impl Release {
     ///
     /// # Errors
     /// If the backup is empty, cut off, damaged or no SQLite file, if the cluster has no leader or too little disk space, or if
-    /// its users lack a permission.
+    /// its users lack a permission. Also if clients can't be kept away, or an earlier backup than the newest is held, unless
+    /// [`Options::allow`](crate::Options::allow) has the id in the error.
     pub async fn prepare_restore(&self, source: Source<'_>) -> Result<Restore> {
+        let restore = self.prepare_load(source).await?;
+        Box::pin(self.check_services_can_close()).await.map(|()| restore)
+    }
+
+    /// Like [`prepare_restore`](Self::prepare_restore), for a load that is refused if clients have written.
+    pub(super) async fn prepare_load(&self, source: Source<'_>) -> Result<Restore> {
         let (name, file, content) = self.fetch_backup(source).await?;
         self.prepare_checked(name, file, content).await
     }
@@ -83,6 +92,7 @@ impl Release {
     /// As for `prepare_restore`. Also if a disk can't be replaced.
     pub(crate) async fn prepare_start_over(&self, source: Source<'_>) -> Result<Restore> {
         let (name, file, content) = self.fetch_backup(source).await?;
+        Box::pin(self.check_services_can_close()).await?;
         let Some(current) = Box::pin(self.observe_if_stuck()).await? else {
             return self.prepare_checked(name, file, content).await;
         };
@@ -140,7 +150,9 @@ impl Release {
         // An interrupted install may not have created the CronJob yet.
         let planned = last.as_ref().and_then(|it| backup_job(&it.objects()).cloned());
         let cron_job = self.required_cron_job().await.or_else(|error| planned.ok_or(error))?;
-        Box::pin(newest::fetch(&self.jobs(), &cron_job, wanted)).await
+        let backup = Box::pin(newest::fetch(&self.jobs(), &cron_job, wanted)).await?;
+        self.options.check_held(&backup)?;
+        Ok((backup.name, backup.file, backup.content))
     }
 
     async fn warn_of_open_hook(&self) -> Result<()> {
@@ -256,8 +268,9 @@ impl Release {
     /// If pods are damaged, the file gets an intact copy, or else a damaged one. Copies that may have other rows are saved beside it,
     /// and steps of the progress name them.
     ///
-    /// The Services for clients are closed meanwhile, and the pods restart if clients go on writing. Steps of the progress warn if
-    /// clients can't be kept away. Their writes are then saved in a second file, or may be lost.
+    /// The Services for clients are closed meanwhile, and the pods restart if clients go on writing. If that doesn't stop them,
+    /// the restore needs `clients-not-kept-away` in [`Options::allow`](crate::Options::allow). Their writes are then saved in a second
+    /// file, or may be lost.
     ///
     /// If this is interrupted, the cluster has either its old data or the backup, and a second run finishes the work.
     ///
@@ -287,7 +300,7 @@ impl Release {
         if !has_leader {
             self.close_services().await?;
         } else if !self.keep_clients_away().await? {
-            self.options.warn("clients are still writing, and can't be kept away");
+            self.options.accept_risk(CLIENTS_NOT_KEPT_AWAY, "clients are still writing, and can't be kept away")?;
         }
         self.options.step(&format!("Saving the present data in {}", save_as.display()));
         let position = if has_leader && !restore.starts_over { Some(self.position().await?) } else { None };

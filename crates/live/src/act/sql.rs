@@ -32,7 +32,7 @@ pub use piped::PipedInput;
 pub use session::{SqlPlan, SqlSession};
 pub use statement::SqlInput;
 
-/// How to run SQL. The default runs it despite warnings.
+/// How to run SQL. The default runs it despite warnings, except those that need `random-values` in [`Options::allow`](crate::Options::allow).
 #[derive(Debug, Clone, Default)]
 #[non_exhaustive]
 pub struct SqlOptions {

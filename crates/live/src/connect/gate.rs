@@ -3,6 +3,7 @@
 //! A closed Service has one more label in its selector, which no pod has. So it keeps its addresses, and leads nowhere.
 //! Connections that are already open stay so.
 
+use std::fmt::Display;
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::{Pod, Service};
@@ -66,10 +67,8 @@ impl<'a> Gate<'a> {
     pub(crate) async fn close(self, guard: &Guard, sets: &[Manifest], reason: Reason) -> Result<bool> {
         let Some(services) = self.services_if_closable(sets).await? else { return Ok(false) };
         for service in services.iter().filter(|service| is_for_clients(service, sets)) {
-            let standing = guard.ownership.judge(service);
-            if !standing.is_part() {
-                let name = &service.name;
-                self.options.warn(&format!("Service/{name} stays open to clients, because {standing}"));
+            if let Some(sentence) = stays_open(service, guard) {
+                self.options.warn(&sentence);
                 continue;
             }
             self.options.step(&format!("Closing Service/{} to clients", service.name));
@@ -77,7 +76,7 @@ impl<'a> Gate<'a> {
             self.close_in(&mut patch, Reason::of(service).map_or(reason, |before| before.max(reason)));
             match self.options.retry(|| guard.patch::<Service>(&service.name, &patch)).await {
                 Err(error) if error.is_missing_permission() => {
-                    self.warn_of_open(&error.to_string());
+                    self.options.warn(&not_kept_away(&error));
                     return Ok(false);
                 }
                 result => result?,
@@ -101,23 +100,33 @@ impl<'a> Gate<'a> {
         pods.iter().any(|pod| is_member(pod) && items(&pod.spec()["readinessGates"]).next().is_some())
     }
 
-    /// Returns the Services of the namespace, or `None` after a warning if none may be closed.
-    pub(crate) async fn services_if_closable(self, sets: &[Manifest]) -> Result<Option<Vec<Manifest>>> {
-        if sets.iter().any(|set| items(&set.as_set().template().json()["spec"]["readinessGates"]).next().is_some()) {
-            self.warn_of_open("the pods have readinessGates, which may need the Services");
-            return Ok(None);
+    /// Returns why [`close`](Self::close) would leave a Service open, in sentences.
+    pub(crate) async fn gaps(self, guard: &Guard, sets: &[Manifest]) -> Result<Vec<String>> {
+        let mut services = match self.services(sets).await? {
+            Ok(services) => services,
+            Err(gap) => return Ok(vec![gap]),
+        };
+        services.retain(|service| is_for_clients(service, sets));
+        if !services.is_empty() && !self.options.retry(|| self.api.is_allowed("", "services", "patch")).await? {
+            return Ok(vec![not_kept_away(&"you may not patch Services")]);
         }
-        match self.options.retry(|| self.api.list::<Service>("")).await {
-            Err(error) if error.is_missing_permission() => {
-                self.warn_of_open(&error.to_string());
-                Ok(None)
-            }
-            services => services.map(Some),
-        }
+        Ok(services.iter().filter_map(|service| stays_open(service, guard)).collect())
     }
 
-    fn warn_of_open(self, cause: &str) {
-        self.options.warn(&format!("clients aren't kept away, so their writes can be lost: {cause}"));
+    /// Returns the Services of the namespace, or `None` after a warning if none may be closed.
+    pub(crate) async fn services_if_closable(self, sets: &[Manifest]) -> Result<Option<Vec<Manifest>>> {
+        Ok(self.services(sets).await?.inspect_err(|gap| self.options.warn(gap)).ok())
+    }
+
+    /// The inner error says why none may be closed.
+    async fn services(self, sets: &[Manifest]) -> Result<Result<Vec<Manifest>, String>> {
+        if sets.iter().any(|set| items(&set.as_set().template().json()["spec"]["readinessGates"]).next().is_some()) {
+            return Ok(Err(not_kept_away(&"the pods have readinessGates, which may need the Services")));
+        }
+        match self.options.retry(|| self.api.list::<Service>("")).await {
+            Err(error) if error.is_missing_permission() => Ok(Err(not_kept_away(&error))),
+            services => services.map(Ok),
+        }
     }
 
     /// Adds what closes a Service to its manifest, or to a patch.
@@ -193,6 +202,16 @@ impl<'a> Gate<'a> {
         let noted = self.options.retry(|| Owned::annotated::<Service>(self.api, NOTE, self.release)).await;
         Ok(permitted(noted)?.unwrap_or_default())
     }
+}
+
+fn not_kept_away(cause: &impl Display) -> String {
+    format!("clients aren't kept away, so their writes can be lost: {cause}")
+}
+
+/// Returns why a Service isn't closed, if it belongs to somebody else.
+fn stays_open(service: &Manifest, guard: &Guard) -> Option<String> {
+    let standing = guard.ownership.judge(service);
+    (!standing.is_part()).then(|| format!("Service/{} stays open to clients, because {standing}", service.name))
 }
 
 /// Returns the JSON merge patch that opens a Service.

@@ -12,10 +12,12 @@ pub(crate) mod differences;
 mod during_outage;
 pub(crate) mod during_repair;
 pub(crate) mod facts;
+mod first_sql;
 mod going_back;
 pub(crate) mod ids;
 pub(crate) mod intent;
 mod kept_sizes;
+mod losses;
 pub(crate) mod more_memory;
 mod new_secrets;
 mod obstacle;
@@ -32,7 +34,6 @@ pub(crate) mod revert;
 pub(crate) mod volume_sizes;
 mod warnings;
 
-use rqchart::Target;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::ApplicationChange;
 use rqchart::internal::plan::{Options, plan_with};
@@ -92,16 +93,14 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
 
     warnings.extend(warnings::about_release(&request, kind, first_backup != Ok(None)));
     warnings.extend(warnings::about_rollback(&request, &plan, &application.record));
-    let target = Target::new(&desired.release, &facts.namespace);
-    let dropped_chart = chart::check_dropped(&facts.history, desired, options, &target);
-    warnings.extend(dropped_chart.clone().ok().flatten());
+    let losses = losses::find(&request, &plan);
     let unloaded = backups::check_unloaded(&facts);
     warnings.extend(unloaded.clone().ok().flatten());
-    let dropped_manifests = prerendered::check_dropped(&facts.history, desired);
 
     let paused = application::others::check(&request, &plan, &mut warnings);
 
     let no_password = passwords::check_install(&request);
+    let random_values = first_sql::check_install(&request);
     let incomplete_users = passwords::check_users(&request, kind, &mut warnings);
     let (new_secrets, lost_secrets) =
         if kind.leaves_database() { Default::default() } else { new_secrets::decide(&facts) };
@@ -110,8 +109,8 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
     change.warnings.extend(warnings);
     change.refuse(no_password.into_iter().chain(incomplete_users).chain(lost_secrets));
     change.refuse(paused);
-    change.refuse(dropped_chart.err());
-    change.refuse(dropped_manifests);
+    change.refuse(random_values);
+    change.refuse(losses);
     add_refusals(&mut change, unloaded.err(), first_backup);
     Ok(change)
 }

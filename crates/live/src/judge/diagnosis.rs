@@ -112,6 +112,20 @@ impl<'a> Diagnosis<'a> {
         sources.into_iter()
     }
 
+    /// Returns the pod whose rows may replace those of all pods. `None` stands for the leader.
+    pub(crate) fn pod_to_copy(&self) -> Result<Option<&'a str>> {
+        if !self.wrong().iter().any(|pod| self.has_data(pod)) {
+            return Ok(None);
+        }
+        match self.origins().first() {
+            Some(Origin::Database(pod)) if self.is_right(pod) && self.ranking.contested.is_empty() => {
+                Ok(Some(*pod).filter(|pod| !self.leads(pod)))
+            }
+            _ => Err(self
+                .explain(Error::refused("no pod is known to have the right rows, so no backup may replace them all"))),
+        }
+    }
+
     pub(crate) fn source_without(&self, pod: &str) -> Option<&'a str> {
         self.sources().find(|source| *source != pod)
     }

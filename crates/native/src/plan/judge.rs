@@ -10,6 +10,7 @@ pub(super) mod generated_secrets;
 mod hazards;
 mod left_claims;
 mod lint;
+mod lost_application;
 mod moves;
 mod pruning;
 pub(super) mod releases;
@@ -57,6 +58,7 @@ pub(super) fn run(mut changes: Changes<'_>) -> Judgement<'_> {
     concerns.extend(generated);
     concerns.extend(external_secrets::concerns(&changes));
     concerns.extend(pruning::concerns(&changes));
+    concerns.extend(lost_application::concerns(&changes));
     concerns.extend(changes.only_labelled.iter().map(|object| (*object, stays(object))));
     releases::split(changes, concerns)
 }

@@ -539,7 +539,7 @@ fn the_rows_of_the_official_chart_are_copied_into_another_release() {
     for expected in [
         "kubectl exec -n default old-rqlite-0 -c rqlite -- sh -c 'host=127.0.0.1 && wget ",
         "kubectl apply -f NEW\nkubectl rollout status -n default statefulset/rqdb",
-        "cat old-rqlite.sqlite; } | kubectl exec -i -n default rqdb-0 -c rqlite -- sh -c '. /etc/rqlite/env.sh; ",
+        "rqchart restore rqdb -n default --from old-rqlite.sqlite --if-unchanged --yes",
     ] {
         assert!(plain.contains(expected), "{plain}");
     }

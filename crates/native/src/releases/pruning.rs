@@ -1,7 +1,6 @@
 //! Which objects survive a tool that deletes what is no longer rendered.
 
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::parse_text;
 use crate::objects::views::ObjectExt as _;
 
@@ -33,8 +32,7 @@ pub fn pruning_notes<'a>(texts: impl IntoIterator<Item = &'a str>) -> Vec<String
     const CLAIM: &str = "PersistentVolumeClaim";
     let texts = texts.into_iter().filter(|text| text.contains(CLAIM));
     let objects = texts.flat_map(|text| parse_text("", text).unwrap_or_default());
-    let is_backups = |it: &Manifest| it.has_rqlite_label() && it.name.ends_with("-backup");
-    let claims = objects.filter(|it| it.is_kind(CLAIM) && !is_backups(it) && !pruning_tools(it).is_empty());
+    let claims = objects.filter(|it| it.is_kind(CLAIM) && !pruning_tools(it).is_empty());
     let note = |claim: Manifest| {
         let claim = claim.reference();
         format!(

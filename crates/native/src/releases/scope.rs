@@ -9,6 +9,7 @@ use super::database_workloads::database_workload;
 use super::members::Members;
 use super::rendered_release::RenderedRelease;
 use crate::Manifest;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt as _, PodView, Selector, entries, has_labels, list, text};
 use crate::objects::workloads::{ADDED_TO_PODS, Workloads};
 use crate::objects::{named_objects, used_objects, visit};
@@ -69,6 +70,14 @@ impl<'a> Side<'a> {
     /// Returns the voters' StatefulSet of a cluster, given one of its StatefulSets.
     pub(crate) fn voters(&self, set: &Manifest) -> Option<&'a Manifest> {
         self.roles.get(&name(set)).map(|(voters, _)| *voters)
+    }
+
+    /// Returns the voters of an object's release, or else all those of its namespace.
+    pub(crate) fn voters_near(&self, object: &Manifest) -> Vec<&'a Manifest> {
+        let all = self.roles.values().map(|(voters, _)| *voters).filter(|voters| voters.namespace == object.namespace);
+        let release = object.application_of().or(object.release());
+        let (own, others): (Vec<_>, _) = all.partition(|voters| voters.release() == release);
+        if own.is_empty() { others } else { own }
     }
 
     /// Returns how many pods of a StatefulSet vote.

@@ -104,6 +104,7 @@ struct ServiceAccount<'a> {
 struct LocalVolume<'a> {
     meta: ObjectMeta<'a>,
     path: &'a str,
+    node: Option<&'a str>,
     size: &'a Quantity,
     access_modes: &'a [AccessMode],
     storage_class_name: Option<&'a str>,
@@ -212,6 +213,7 @@ fn local_volume<'a>(
     LocalVolume {
         meta: metadata.plain(&volume.name).with_labels(labels).without_namespace(),
         path: &volume.path,
+        node: volume.node.as_deref(),
         size,
         access_modes,
         storage_class_name: storage_class_name.as_deref(),

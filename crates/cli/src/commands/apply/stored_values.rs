@@ -1,4 +1,4 @@
-//! Compares the values of a run with those of the last revision, and warns of those that it would drop by accident.
+//! Compares the values of a run with those of the last revision, and finds those that it would drop by accident.
 
 use rqchart::internal::chart::presets;
 use rqchart::values;
@@ -6,7 +6,7 @@ use rqchart_live::internal::{Presets, RevisionExt as _};
 use rqchart_live::{Cluster, RevisionStatus};
 use serde_json::{Value, json};
 
-use crate::input::sources::example;
+use crate::input::sources::{Sources, example};
 use crate::report;
 
 /// The values of the last revision that wasn't reverted.
@@ -20,7 +20,7 @@ impl StoredValues {
     pub(super) async fn read(cluster: &Cluster, name: &str) -> Option<Self> {
         let history = cluster.history(name).await.ok()?; // the plan reports this error
         let last = history.into_iter().rfind(|revision| revision.status != RevisionStatus::Reverted)?;
-        Some(Self { number: last.number, presets: last.presets().clone(), values: last.values })
+        Some(Self { number: last.number, presets: last.presets().clone(), values: last.given_values() })
     }
 
     /// Returns the presets of a run that reuses these values, and adds some.
@@ -35,15 +35,18 @@ impl StoredValues {
         Presets::Known(presets)
     }
 
-    /// Warns of the values that the new ones leave out. Returns whether there are any.
-    pub(super) fn warn_of_dropped(&self, new: &Value, has_file: bool) -> bool {
-        let Some(warning) = self.warning(new, has_file) else { return false };
-        report::warning(&warning);
-        true
+    /// Returns why a run is refused, if it has no values file and leaves stored values out. With a file, it only warns.
+    pub(super) fn check_dropped(&self, new: &Value, sources: &Sources<'_>) -> Option<String> {
+        let message = self.describe_dropped(new, sources.has_file_with_content())?;
+        if !sources.has_file() {
+            return Some(message);
+        }
+        report::warning(&format!("{message}. To drop them without this warning, add --reset-values"));
+        None
     }
 
     /// A values file is meant to be complete, so only the values of a preset count then.
-    fn warning(&self, new: &Value, has_file: bool) -> Option<String> {
+    fn describe_dropped(&self, new: &Value, has_file: bool) -> Option<String> {
         let (number, mut keys) = (self.number, dropped_keys(&self.values, new, ""));
         let presets = self.dropped_presets(&keys);
         if has_file {
@@ -59,11 +62,7 @@ impl StoredValues {
             ),
             _ => "To keep them, add --reuse-values".to_owned(),
         };
-        Some(format!(
-            "these values of revision {number} fall back to their defaults: {}. {advice}. To drop them without this warning, add \
-             --reset-values",
-            keys.join(", ")
-        ))
+        Some(format!("these values of revision {number} fall back to their defaults: {}. {advice}", keys.join(", ")))
     }
 
     /// Returns each preset of the revision that has some of these keys, with all of its keys.
@@ -128,7 +127,7 @@ mod tests {
             (Presets::Unknown, &json!({ "replicas": 5 }), Some(all)),
             (Presets::Unknown, &without_line, None),
         ] {
-            let warning = StoredValues { number: 1, values: stored.clone(), presets }.warning(new, true);
+            let warning = StoredValues { number: 1, values: stored.clone(), presets }.describe_dropped(new, true);
             assert_eq!(warning.is_some(), expected.is_some(), "{new}: {warning:?}");
             assert!(warning.zip(expected).is_none_or(|(warning, text)| warning.contains(text)), "{new}");
         }

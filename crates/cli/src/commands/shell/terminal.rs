@@ -40,8 +40,11 @@ pub(super) async fn run(
             let Some(entry) = (if is_command { Some(line.to_owned()) } else { add_line(&mut pending, line) }) else {
                 continue;
             };
-            if let Err(error) = console.run(&entry, SqlInput::Terminal, screen).await {
+            let has_succeeded = console.run(&entry, SqlInput::Terminal, screen).await.unwrap_or_else(|error| {
                 report::failure(&error.into());
+                false
+            });
+            if !has_succeeded {
                 if text.trim().len() > entry.len() {
                     report::note("the rest of the pasted text hasn't run");
                 }

@@ -67,33 +67,50 @@ fn a_removed_set_is_dangerous_if_it_deletes_its_claims() {
 }
 
 #[test]
-fn the_last_workload_and_an_unknown_resource_need_steps() {
+fn the_last_workload_is_dangerous_and_an_unknown_resource_needs_steps() {
     let custom = |api, kind| object(api, kind, &json!({}), &json!({ "selector": {} }));
     for (removed, id) in [
-        (workload("Deployment", "web"), "application-removed"),
         (custom("postgresql.cnpg.io/v1", "Cluster"), "resource-pruned"),
         (custom("monitoring.coreos.com/v1", "Prometheus"), "resource-pruned"),
     ] {
         let review = check(&removing(&removed, &[]), FILES, 3, &["needs steps: clusters/shop.yaml"]);
         assert!(review.contains(id), "{review}");
     }
+    let review = check(&removing(&workload("Deployment", "web"), &[]), FILES, 4, &["dangerous: clusters/shop.yaml"]);
+    assert!(review.contains("application-removed"), "{review}");
     let monitor = custom("monitoring.coreos.com/v1", "ServiceMonitor");
     check(&removing(&monitor, &[]), FILES, 0, &["safe: clusters/shop.yaml"]);
 }
 
 #[test]
-fn a_lost_chart_needs_steps_and_an_empty_key_gets_a_warning() {
+fn a_lost_chart_is_dangerous_and_an_empty_key_gets_a_warning() {
     let setup = "rqchart create c --extend; echo 'chart: ../c' > clusters/shop.yaml";
     for (line, warns) in
         [("{}", false), ("chart:", true), ("chart: # ../c", true), ("chart: null", false), ("chart: ~", false)]
     {
         let workdir = repository(setup, &format!("echo '{line}' > clusters/shop.yaml"));
-        assert!(check(&workdir, FILES, 3, &["needs steps: clusters/shop.yaml"]).contains("application-removed"));
+        assert!(check(&workdir, FILES, 4, &["dangerous: clusters/shop.yaml"]).contains("application-removed"));
         let run = workdir.run("rqchart lint clusters/shop.yaml");
         assert_eq!(run.to_string().contains("the key has no value"), warns, "{run}");
     }
     let review = check(&repository(setup, "true"), &format!("{FILES} --chart c"), 0, &[]);
     assert!(review.contains("`--chart` overrides the key"), "{review}");
+}
+
+#[test]
+fn committed_output_shows_a_removed_or_replaced_application() {
+    let manifest = |name| workload("Deployment", name).to_string();
+    let render = |flags: &str| format!("rqchart template shop {flags} --output-dir deploy");
+    let setup = format!(
+        "echo '{}' >web.json; echo '{}' >blog.json; {}",
+        manifest("web"),
+        manifest("blog"),
+        render("-f web.json")
+    );
+    for (flags, code, id) in [("", 4, "application-removed"), ("-f blog.json", 3, "application-replaced")] {
+        let run = repository(&setup, &render(flags)).run("rqchart review HEAD deploy");
+        assert!(run.code == code && run.stdout().contains(id), "{run}");
+    }
 }
 
 #[test]

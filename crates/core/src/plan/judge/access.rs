@@ -8,9 +8,36 @@ use crate::plan::ObjectChangeExt as _;
 use crate::plan::draft::{Draft, Method, Phase};
 use crate::plan::model::action::{Action, Condition};
 use crate::plan::model::change::{Fate, ObjectChange};
+use crate::plan::model::concern::intent_question;
 use crate::plan::model::consequence::ConsequenceKind;
 use crate::plan::model::field::ChangedField;
 use crate::plan::model::state::{Set, State};
+
+/// Users and TLS that the voters lose, also in a move to another name.
+pub(super) fn lost_protections(draft: &mut Draft<'_>) {
+    let Some((old, new)) = draft.voters() else { return };
+    let mut losses = Vec::new();
+    if old.authenticates && !new.authenticates {
+        let message = "the database no longer has users: everybody who can reach it may read and change all data";
+        losses.push((ConsequenceKind::UsersRemoved, message.to_owned()));
+    }
+    for (kind, peers, old, new) in [
+        (ConsequenceKind::ClientTlsRemoved, "clients", old.clients, new.clients),
+        (ConsequenceKind::NodeTlsRemoved, "other nodes", old.nodes, new.nodes),
+    ] {
+        if old.tls && !new.tls {
+            losses.push((kind, format!("connections of {peers} no longer use TLS")));
+        } else if old.mutual && !new.mutual {
+            losses.push((kind, format!("the certificates of {peers} are no longer checked")));
+        }
+    }
+    for (kind, message) in losses {
+        if draft.asks_about(kind) {
+            draft.confirm(Phase::Guard, &intent_question(&old.object().to_string(), &message));
+        }
+        draft.add_for_set(kind, old, message);
+    }
+}
 
 /// TLS between nodes.
 pub(super) fn node_tls(draft: &mut Draft<'_>) {
@@ -120,17 +147,10 @@ pub(super) fn clients(draft: &mut Draft<'_>) {
         draft.add_for_set(ConsequenceKind::ClientTlsChange, old, message);
         draft.confirm(Phase::Prepare, &format!("Prepare the clients: {change}"));
     }
-    if old.authenticates != new.authenticates {
-        let message = if new.authenticates {
-            "clients must log in"
-        } else {
-            "clients no longer need to log in: everybody who can reach the API may read and change all data"
-        };
-        draft.add_for_set(ConsequenceKind::AuthChange, old, message.to_owned());
-        if new.authenticates {
-            let text = "Configure the users in the clients. Pods that don't ask for a user yet ignore it";
-            draft.confirm(Phase::Prepare, text);
-        }
+    if !old.authenticates && new.authenticates {
+        draft.add_for_set(ConsequenceKind::AuthChange, old, "clients must log in".to_owned());
+        let text = "Configure the users in the clients. Pods that don't ask for a user yet ignore it";
+        draft.confirm(Phase::Prepare, text);
     }
 }
 

@@ -50,7 +50,7 @@ pub(super) fn add(draft: &mut Draft<'_>) {
                 draft.step(Phase::Guard, "Check that the generated Secrets exist", names.iter().map(exists).collect());
             }
             Remedy::Stop(action) => draft.stop(action),
-            Remedy::Confirm(text) => draft.confirm(Phase::Guard, text),
+            Remedy::Confirm(text) if draft.asks_about(concern.kind) => draft.confirm(Phase::Guard, text),
             Remedy::OnePodFirst if concern.kind.is_lost_protection() => {
                 draft.confirm(Phase::Guard, &intent_question(&concern.object, &concern.message));
             }

@@ -139,15 +139,18 @@ pub enum Action {
         cluster: Endpoint,
         /// Whether clients may be writing. Then each row count may lie between those before and after the download.
         allows_writes: bool,
+        /// Whether the release's Services are closed until a later action has loaded this backup, unless Helm owns them.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        closes_services: bool,
     },
-    /// Replaces all data of a cluster by a backup. Succeeds if it then has the tables and row counts of the backup.
+    /// Replaces all data of a cluster by a backup, unless clients have changed it since. Succeeds if each node has its rows then.
     #[non_exhaustive]
     Load {
         /// The cluster.
         cluster: Endpoint,
         /// The StatefulSet that was backed up.
         backup: ObjectRef,
-        /// Whether the cluster has one node, which can take a backup of any size.
+        /// Whether the cluster has one node.
         is_single_node: bool,
     },
     /// Creates the object of a Helm hook. Succeeds when it exists, or, for a Job or a pod, when it has completed.
@@ -242,15 +245,8 @@ pub enum Condition {
         /// The Service.
         service: ObjectRef,
     },
-    /// A backup has at most so many bytes.
-    #[non_exhaustive]
-    BackupFits {
-        /// The StatefulSet that was backed up.
-        backup: ObjectRef,
-        /// The limit.
-        bytes: u32,
-    },
-    /// No table of a cluster has more rows than it has in a backup. That holds, too, if the cluster doesn't answer.
+    /// Clients haven't changed a cluster since a backup. That holds, too, if no pod has data. For another chart's cluster, only new
+    /// rows count.
     #[non_exhaustive]
     NoNewerRows {
         /// The cluster.
@@ -290,7 +286,10 @@ pub enum DryRun {
 impl Action {
     /// Returns whether it changes the cluster.
     pub fn changes_cluster(&self) -> bool {
-        !matches!(self, Self::Confirm | Self::Stop | Self::Check { .. } | Self::Wait { .. } | Self::BackUp { .. })
+        match self {
+            Self::BackUp { closes_services, .. } => *closes_services,
+            other => !matches!(other, Self::Confirm | Self::Stop | Self::Check { .. } | Self::Wait { .. }),
+        }
     }
 }
 

@@ -16,8 +16,7 @@ pub struct Context {
     pub helm: Option<HelmRelease>,
     /// The controller whose marks the old objects have.
     pub gitops: Option<GitOps>,
-    /// Whether `rqchart apply` runs the steps. It knows that no other tool manages the release, finds the users of rqlite itself,
-    /// and can load a backup of any size.
+    /// Whether `rqchart apply` runs the steps. It knows that no other tool manages the release, and finds the users of rqlite itself.
     pub is_direct: bool,
     /// For each old StatefulSet without pods, by its name: how many pods it returns with. They are still members.
     pub old_members: BTreeMap<String, u32>,
@@ -29,8 +28,6 @@ pub struct Context {
     pub application_sets: BTreeSet<String>,
     /// The names of the old StatefulSets whose rqlited is known to load no extensions of SQLite.
     pub sets_without_extensions: BTreeSet<String>,
-    /// The lowest memory limit of the new rqlite containers, in bytes.
-    pub memory_limit: Option<u64>,
     /// Whether the plan is the second part of a change, with only the objects that wait for the database and the hooks.
     pub is_application: bool,
 }

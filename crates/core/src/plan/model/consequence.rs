@@ -120,7 +120,7 @@ kinds! {
     NodeTlsChange "node-tls-change" NeedsSteps "TLS between nodes changes. Nodes with the new setting can't talk to nodes with the old one."
     CaChange "ca-change" NeedsSteps "Pods get certificates of another CA. rqlited reads its CA only when it starts, so pods with the old and the new one don't trust each other."
     ClientTlsChange "client-tls-change" NeedsSteps "Clients must switch between HTTP and HTTPS, or show certificates, while pods restart."
-    AuthChange "auth-change" NeedsSteps "Clients must log in, or no longer need to."
+    AuthChange "auth-change" NeedsSteps "Clients must log in from now on."
     ObjectReplaced "object-replaced" NeedsSteps "Kubernetes refuses to change an object, so it is deleted and created again."
     ServiceGone "service-gone" NeedsSteps "A Service is deleted, and its DNS name stops working."
     PortChange "port-change" NeedsSteps "The port of a Service changes, and clients must use the new one."
@@ -150,8 +150,8 @@ kinds! {
     UnknownEffect "unknown-effect" NeedsSteps "No rule explains a changed field or object, and it isn't known to be harmless. The steps change one pod first, as a canary."
     NewWarning "new-warning" NeedsSteps "lint has a warning about the new manifests that the old ones don't have."
     NewError "new-error" Dangerous "lint finds an error in the new manifests that the old ones don't have."
-    FewerBackups "fewer-backups" NeedsSteps "Backups end or are suspended, or fewer of them are made or kept."
-    ProtectionRemoved "protection-removed" NeedsSteps "Users, TLS, the NetworkPolicy or another protection is removed, weakened or replaced."
+    FewerBackups "fewer-backups" NeedsSteps "Scheduled backups are suspended, or fewer backups are made or kept."
+    ProtectionRemoved "protection-removed" NeedsSteps "A protection is weakened or replaced: a user, a certificate, a rule of the NetworkPolicy, or the disruption budget."
     Exposed "exposed" NeedsSteps "The database becomes reachable from outside the cluster, or from more addresses."
     RestartNeeded "restart-needed" NeedsSteps "Only pods that start after the change get it, and no pod restarts by itself."
     DigestUnchanged "digest-unchanged" NeedsSteps "The image gets another tag but keeps its digest, so the pods run the same version as before."
@@ -185,19 +185,47 @@ kinds! {
     ScalesToOne "scales-to-one" Safe "An autoscaler takes over a workload of the application. kubectl and Helm first scale it to 1; rqchart apply doesn't."
     NewRoute "new-route" Safe "A new Ingress or route publishes the application."
     VolumePruned "volume-pruned" Dangerous "A volume is no longer rendered, and nothing keeps Argo CD, Flux or Helm from deleting it. Or a StatefulSet is removed that deletes its PVCs."
-    ApplicationRemoved "application-removed" NeedsSteps "The release loses its chart, or all workloads of its application."
+    ApplicationRemoved "application-removed" Dangerous "The release loses its chart, or all workloads of its application."
     ResourcePruned "resource-pruned" NeedsSteps "A custom resource is no longer rendered. Its controller may delete data with it."
     GeneratedSecret "generated-secret" Dangerous "The application's manifests replace a key or password that looks generated. The application may lose access to its data."
     SecretLooksGenerated "secret-looks-generated" Safe "A Secret of extraObjects or of Helm gets another value that looks generated. That is a mistake if a chart generates it at each rendering."
     LockedOut "locked-out" NeedsSteps "The NetworkPolicy admits only the release's namespace, as is the default without a password. Other clients can no longer connect."
     MutualNodeTls "mutual-node-tls" NeedsSteps "The Raft port begins to ask for a certificate. That is a rolling restart, if the nodes' certificate has the usage clientAuth."
     SecretsNeeded "secrets-needed" NeedsSteps "The pods need generated Secrets, which the manifests don't contain. rqchart apply creates them, and rqchart secrets writes them for other tools."
+    UsersRemoved "users-removed" NeedsSteps "Clients can read or change the data without a password, although they have needed one so far."
+    ClientTlsRemoved "client-tls-removed" NeedsSteps "Connections of clients lose TLS, or the check of their certificates."
+    NodeTlsRemoved "node-tls-removed" NeedsSteps "Connections between nodes lose TLS, or the check of their certificates."
+    NetworkPolicyRemoved "network-policy-removed" NeedsSteps "The NetworkPolicy is removed, or one of its limits gives way to a rule for everybody."
+    ScheduledBackupsRemoved "scheduled-backups-removed" NeedsSteps "The CronJob of backup.scheduled is removed."
+    AutomaticBackupsRemoved "automatic-backups-removed" NeedsSteps "The uploads of backup.automatic end. With backup.suspendAutomatic, rqchart apply needs no flag for that."
+    BackupEncryptionRemoved "backup-encryption-removed" NeedsSteps "Scheduled backups are no longer encrypted."
+    OpenToOutside "open-to-outside" NeedsSteps "A database without a password gets a new way in from outside the cluster."
+    ApplicationReplaced "application-replaced" NeedsSteps "The new manifests of the application keep none of its present workloads, as those of another Helm chart would."
 }
 
 impl ConsequenceKind {
     /// Returns whether the data is protected less afterwards. Plans show these consequences first.
     pub const fn is_lost_protection(self) -> bool {
-        matches!(self, Self::FewerBackups | Self::ProtectionRemoved | Self::Exposed)
+        matches!(self, Self::FewerBackups | Self::ProtectionRemoved | Self::Exposed) || self.ends_protection()
+    }
+
+    /// Returns whether a protection or the application goes as a whole. `rqchart apply` needs `--allow` for that.
+    pub const fn is_loss(self) -> bool {
+        self.ends_protection() || matches!(self, Self::ApplicationRemoved | Self::ApplicationReplaced)
+    }
+
+    const fn ends_protection(self) -> bool {
+        matches!(
+            self,
+            Self::UsersRemoved
+                | Self::ClientTlsRemoved
+                | Self::NodeTlsRemoved
+                | Self::NetworkPolicyRemoved
+                | Self::ScheduledBackupsRemoved
+                | Self::AutomaticBackupsRemoved
+                | Self::BackupEncryptionRemoved
+                | Self::OpenToOutside
+        )
     }
 
     /// Returns whether rows can be lost or left behind although the steps are followed.

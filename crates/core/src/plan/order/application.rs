@@ -141,7 +141,7 @@ impl ApplicationSteps {
     /// Returns the step that saves a backup before the hooks, if one of them runs a pod.
     pub fn backup(&self) -> Option<Step> {
         let (voters, _) = self.database.as_ref()?;
-        let back_up = Action::BackUp { cluster: voters.endpoint(), allows_writes: true };
+        let back_up = Action::BackUp { cluster: voters.endpoint(), allows_writes: true, closes_services: false };
         let runs = self.events().flat_map(|event| &event.hooks).any(|hook| hook.runs);
         runs.then(|| step("Back up the data before the hooks, and verify the backup".to_owned(), back_up))
     }

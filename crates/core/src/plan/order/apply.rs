@@ -51,7 +51,7 @@ fn apply(draft: &mut Draft<'_>) {
             actions.push(Action::OrphanPods { set: old.object() });
         }
     }
-    if !(actions.is_empty() && stop.is_empty()) {
+    if !(actions.is_empty() && stop.is_empty()) || draft.backup.target.is_some() {
         gitops::pause_if_unknown(draft);
     }
     if !stop.is_empty() {

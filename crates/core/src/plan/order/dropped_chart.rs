@@ -1,6 +1,6 @@
 //! Judges a change of the chart, which the manifests alone don't show.
 
-use crate::plan::{BUILT_IN_CHART, ChartChange, Consequence, ConsequenceKind, Plan, PlanVerdict, Step};
+use crate::plan::{BUILT_IN_CHART, ChartChange, Consequence, ConsequenceKind, Plan, Step};
 
 /// Tells a finished plan about its charts.
 #[easy_ext::ext(SetChart)]
@@ -14,10 +14,8 @@ pub impl Plan {
             let message =
                 format!("the release no longer has the chart {old}, so it loses that chart's objects and values");
             self.steps.insert(0, Step::manual(&format!("Make sure that this is intended: {message}")));
-            let position = self.consequences.iter().take_while(|it| it.verdict > PlanVerdict::Safe).count();
-            self.consequences
-                .insert(position, Consequence { id, verdict: PlanVerdict::NeedsSteps, object: None, message });
-            self.verdict = self.verdict.max(PlanVerdict::NeedsSteps);
+            self.consequences.insert(0, Consequence { id, verdict: id.verdict(), object: None, message });
+            self.verdict = self.verdict.max(id.verdict());
         }
         self.chart = chart;
     }

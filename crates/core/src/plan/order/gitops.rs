@@ -40,7 +40,7 @@ pub(super) fn add_steps(draft: &mut Draft<'_>) {
         ConsequenceKind::OtherManager,
         format!("{tool} manages the release. Commit this change only after the steps"),
     );
-    draft.confirm(Phase::Prepare, &format!("Pause {tool}, or it interferes: {pause}"));
+    draft.confirm(pause_phase(draft), &format!("Pause {tool}, or it interferes: {pause}"));
     draft.step(Phase::Reminder, format!("Commit the change, and then resume {tool}: {resume}"), Vec::new());
 }
 
@@ -51,8 +51,13 @@ pub(super) fn pause_if_unknown(draft: &mut Draft<'_>) {
     }
     let pause = "If Argo CD or Flux manages the release, pause it, or it interferes: argocd app set NAME --sync-policy none, or \
                  flux suspend kustomization NAME";
-    draft.confirm(Phase::Prepare, pause);
+    draft.confirm(pause_phase(draft), pause);
     let resume = "If you paused Argo CD or Flux, commit the change, and then resume it: argocd app set NAME --sync-policy automated, \
                   or flux resume kustomization NAME";
     draft.step(Phase::Reminder, resume, Vec::new());
+}
+
+/// A backup that is loaded later closes the Services, and the tool would open them.
+fn pause_phase(draft: &Draft<'_>) -> Phase {
+    if draft.backup.target.is_some() { Phase::Check } else { Phase::Prepare }
 }

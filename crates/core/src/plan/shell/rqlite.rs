@@ -15,9 +15,6 @@ pub(in crate::plan) const LOGIN: &str = "RQLITE_LOGIN";
 const COUNT_ROWS: &str = "\"SELECT 'rows:'||hex(name)||':'||sum(ncell) n FROM dbstat JOIN sqlite_master USING(name) \
                           WHERE type='table' AND pagetype='leaf' GROUP BY name UNION ALL SELECT 'rows::0'\"";
 
-/// Changes nothing, but counts as a write. `.restore` with SQL can't be used, because it also sets `PRAGMA foreign_keys`.
-const WRITE_NOTHING: &str = "DROP VIEW IF EXISTS rqchart_nothing";
-
 /// A command that fails unless its input has this text. It passes on that line, and errors.
 fn expect(text: &str) -> String {
     format!(r#"awk "/ERR/; /{text}/ {{ print; ok = 1 }} END {{ exit ok != 1 }}""#)
@@ -109,9 +106,24 @@ impl Shell<'_> {
         ]
     }
 
-    pub(super) fn back_up_with_rqchart(self, Endpoint { set, .. }: &Endpoint) -> String {
+    /// `flags` begins with a space.
+    pub(super) fn back_up_with_rqchart(self, Endpoint { set, .. }: &Endpoint, flags: &str) -> String {
         let (name, file) = (quoted(&set.name), self.file(set, ""));
-        format!("rqchart backup {name} {}-o {file}{}", namespace_flag(set), self.context.flags())
+        format!("rqchart backup {name} {}-o {file}{flags}{}", namespace_flag(set), self.context.flags())
+    }
+
+    pub(super) fn restore_if_unchanged(
+        self,
+        Endpoint { set, .. }: &Endpoint,
+        backup: &ObjectRef,
+        flag: &str,
+    ) -> String {
+        let (name, file) = (quoted(&set.name), self.file(backup, ""));
+        format!(
+            "rqchart restore {name} {}--from {file} --if-unchanged {flag}{}",
+            namespace_flag(set),
+            self.context.flags()
+        )
     }
 
     pub(super) fn backup_fits(self, backup: &ObjectRef, bytes: u64) -> String {
@@ -119,46 +131,18 @@ impl Shell<'_> {
     }
 
     pub(super) fn no_newer_rows(self, cluster: &Endpoint, backup: &ObjectRef) -> String {
+        if cluster.has_scripts {
+            // An interrupted step may have deleted the StatefulSet.
+            let find = self.on_one("get", &cluster.set, "--ignore-not-found -o name");
+            let check = self.restore_if_unchanged(cluster, backup, "--dry-run");
+            return format!(r#"found=$({find}) && {{ [ -z "$found" ] || {check}; }}"#);
+        }
         let file = self.file(backup, "");
         // The counts of the backup get another first field.
         let counts = format!("{{ {} | sed s/rows/backup/; {}; }}", count_file(&file), self.count_rows(cluster));
         let fail = r#"print "the cluster has rows that the backup lacks: are clients writing?"; exit 1"#;
-        let check =
-            format!(r#"{counts} | awk -F: '$1 == "backup" {{ c[$2] = $3; next }} $3 > c[$2] + 0 {{ {fail} }}'"#);
-        if !cluster.has_scripts {
-            return format!("test -s {file} && {check}");
-        }
-        let excuse = "echo no: these are only the rows of initSql or restore";
-        format!("test -s {file} && {{ {check} || {{ {} && {excuse}; }}; }}", self.has_only_first_rows(cluster))
-    }
-
-    /// Succeeds if pod 0 has prepared the first rows, and the leader has no later write or snapshot. That snapshot has the term 2.
-    fn has_only_first_rows(self, cluster: &Endpoint) -> String {
-        let (pod, container) = (quoted(&format!("{}-0", cluster.set.name)), quoted(&cluster.container));
-        let log = format!("{} logs {}{pod} -c {container}", self.kubectl(), namespace_flag(&cluster.set));
-        let is_untouched = r#"n() { ask "$(leader)" "status?key=store.$1"; }; [ "$(n raft.last_snapshot_term)" -eq 2 ] && [ "$(n db_applied_index)" -le "$(n raft.last_snapshot_index)" ]"#;
-        format!(
-            "{log} | grep -E '^(init.sh: the SQL has run|start.sh: node auto-restored)' && {}",
-            self.exec(cluster, "", is_untouched)
-        )
-    }
-
-    pub(super) fn load(self, cluster: &Endpoint, backup: &ObjectRef, is_single_node: bool) -> Vec<String> {
-        let file = self.file(backup, "");
-        let send = |command| format!("echo {command} /tmp/copy | {} | {}", shell(cluster), expect("successfully"));
-        // `backup.automatic` uploads only after a write, and `.boot` is none.
-        let write = format!("echo {WRITE_NOTHING} | {} | {}", shell(cluster), expect("affected"));
-        let boot = || format!("{} && {write}", send(".boot"));
-        // A connection that breaks looks like the end of the file, so the size comes first.
-        let receive =
-            r#"read -r size && trap "rm -f /tmp/copy" EXIT && cat >/tmp/copy && [ "$(wc -c </tmp/copy)" -eq "$size" ]"#;
-        let load = format!("{receive} && {}", if is_single_node { boot() } else { send(".restore") });
-        let compare =
-            compare("n[t] == 2 && c[t,1] == c[t,2]", "the cluster has other tables or row counts than the backup");
-        vec![
-            format!("test -s {file} && {}", self.in_pod(cluster, Some(format!("wc -c <{file}; cat {file}")), &load)),
-            format!("{{ {}; {}; }} | {compare}", count_file(&file), self.count_rows(cluster)),
-        ]
+        let check = format!(r#"awk -F: '$1 == "backup" {{ c[$2] = $3; next }} $3 > c[$2] + 0 {{ {fail} }}'"#);
+        format!("test -s {file} && {counts} | {check}")
     }
 
     /// Prints the row counts of the leader, or the error.

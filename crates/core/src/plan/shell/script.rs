@@ -128,17 +128,18 @@ fn requirements(actions: &[&Action]) -> Vec<String> {
     let any = |is: &dyn Fn(&Action) -> bool| actions.iter().any(|action| is(action));
     let programs = [
         ("kubectl", !actions.is_empty()),
-        ("sqlite3", any(&|action| matches!(action, Action::BackUp { .. }))),
+        ("sqlite3", any(&|action| matches!(action, Action::BackUp { closes_services: false, .. }))),
         ("helm", any(&|action| matches!(action, Action::Apply { helm: Some(_), .. }))),
     ];
     let programs: Vec<_> = programs.iter().filter(|(_, is_needed)| *is_needed).map(|(name, _)| *name).collect();
     let need = |variable: &str, meaning: &str| {
         format!(r#"[ -n "${{{variable}-}}" ] || quit 2 'Set {variable} to {meaning}.'"#)
     };
-    let logs_in = |action: &Action| matches!(action, Action::BackUp { cluster, .. } | Action::Load { cluster, .. } if cluster.authenticates);
+    let logs_in = |action: &Action| matches!(action, Action::BackUp { cluster, closes_services: false, .. } if cluster.authenticates);
     let has_no_source = |action: &Action| manifests_of(action).is_some_and(|it| it.source == Source::Unknown);
     let lines = [
         (!programs.is_empty()).then(|| format!("need_programs {}", programs.join(" "))),
+        any(&|action| matches!(action, Action::Load { .. })).then(|| "need_restore".to_owned()),
         any(&logs_in).then(|| need(LOGIN, "NAME:PASSWORD of an rqlite user")),
         any(&has_no_source).then(|| need("NEW", "a file with the new manifests")),
         any(&|action| *action == Action::Confirm).then(|| "need_answers".to_owned()),
@@ -184,7 +185,7 @@ fn check_finished(shell: Shell<'_>, actions: &[&Action]) -> Vec<String> {
     ]
 }
 
-/// The lines that stop a second run if clients have written since the backup that it is going to load.
+/// The lines that stop a second run if clients have written since the backup that it is going to load. The load checks that itself.
 fn check_resumed(shell: Shell<'_>, steps: &[Step]) -> Vec<String> {
     let (mut lines, mut last_backup) = (Vec::new(), None);
     for (number, action) in (1..).zip(steps).flat_map(|(number, step)| step.actions.iter().map(move |it| (number, it)))
@@ -192,7 +193,7 @@ fn check_resumed(shell: Shell<'_>, steps: &[Step]) -> Vec<String> {
         match (action, last_backup) {
             (Action::BackUp { cluster, .. }, _) => last_backup = Some((number, cluster)),
             (Action::Load { backup, .. }, Some((made, cluster))) => lines.extend([
-                format!(r#"if [ "$first" -gt {made} ] && [ "$first" -le {number} ]; then"#),
+                format!(r#"if [ "$first" -gt {made} ] && [ "$first" -lt {number} ]; then"#),
                 "  current=$first".to_owned(),
                 format!("  {}", or_fail(shell.no_newer_rows(cluster, backup))),
                 "fi".to_owned(),

@@ -44,6 +44,11 @@ need_programs() {
   done
 }
 
+need_restore() {
+  rqchart restore --help 2>/dev/null | grep -q -e --if-unchanged ||
+    quit 2 'The script needs rqchart restore --if-unchanged: install the current CLI with all its features. Nothing was changed.'
+}
+
 need_answers() {
   [ -n "$yes" ] || (: </dev/tty) 2>/dev/null || quit 2 'The script has questions: run it in a terminal, or with --yes.'
 }
@@ -143,6 +148,7 @@ fail() {
   rm -f ./*-"$started".sqlite.rows ./*-"$started".sqlite.part
   for file in ./*-"$started".sqlite; do
     [ ! -f "$file" ] || say "The checked backup is $file."
+    [ ! -f "$file.index" ] || say 'It is not loaded yet, so clients may be locked out. rqchart status shows that.'
   done
   [ -s "$work/step" ] && quit 1 "Step $current failed. Fix the cause and run this script again, which goes on there."
   rm -rf "$work"/manifests-*

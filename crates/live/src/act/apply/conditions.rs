@@ -58,9 +58,7 @@ impl Run<'_> {
                 service_answers(self.cluster, (pod, &cluster.container), &service.name).await
             }
             Condition::WorkloadsReady { workloads, .. } => self.wait_for_workloads(workloads).await,
-            Condition::Exported { .. } | Condition::BackupFits { .. } => {
-                Err(Error::refused("only the steps for Helm and kubectl have this check"))
-            }
+            Condition::Exported { .. } => Err(Error::refused("only the steps for Helm and kubectl have this check")),
             other => Err(Error::refused(format!("{UNKNOWN_CONDITION}: {other:?}"))),
         }
     }

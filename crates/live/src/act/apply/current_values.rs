@@ -80,6 +80,26 @@ impl std::fmt::Debug for CurrentValues {
 }
 
 impl Cluster {
+    /// Returns the application that a release has: its chart, its manifests, and as values only `custom`.
+    ///
+    /// # Errors
+    /// If the release has no revision.
+    pub(crate) async fn current_application(&self, release: &str) -> Result<CurrentValues> {
+        let history = self.own_history(release).await?;
+        let Some(revision) = applied_application(&history).or(applied_revisions(&history).next_back()) else {
+            let namespace = self.namespace();
+            return Err(Error::refused(format!(
+                "{release} has no revision in {namespace}, so there is no application to reuse"
+            )));
+        };
+        Ok(CurrentValues {
+            values: Value::from_iter(revision.values.get("custom").map(|custom| ("custom", custom.clone()))),
+            origin: format!("revision {}", revision.number),
+            stored_chart: revision.chart.own().cloned(),
+            prerendered: reusable_manifests(revision),
+        })
+    }
+
     /// Returns the values of the revision that a release has. If it has none, or was changed since, derives them from its objects.
     ///
     /// # Errors

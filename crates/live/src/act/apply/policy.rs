@@ -5,7 +5,7 @@
 use k8s_openapi::api::networking::v1::NetworkPolicy;
 use rqchart::Manifest;
 use rqchart::internal::objects::ManifestExt as _;
-use rqchart::internal::views::{ObjectExt as _, PodView};
+use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::topology::HTTP_PORT;
 use serde_json::Value;
 
@@ -46,7 +46,7 @@ impl Run<'_> {
     /// Returns the clients that the cluster's policy lists, if an object replaces them by everybody and relies on passwords.
     async fn present_clients(&self, object: &Manifest) -> Result<Option<Value>> {
         let is_for_all = http_rule(object).is_some_and(|rule| rule["from"].is_null());
-        if !is_for_all || !self.running_sets().iter().any(|set| has_users(set.as_set().template())) {
+        if !is_for_all || !self.running_sets().iter().any(|set| set.as_set().template().has_users()) {
             return Ok(None);
         }
         let live = self.cluster.options.retry(|| self.cluster.api.get::<NetworkPolicy>(&object.name)).await?;
@@ -56,7 +56,7 @@ impl Run<'_> {
     async fn has_open_pod(&self) -> Result<bool> {
         let sets = self.running_sets();
         let pods = self.cluster.options.retry(|| self.cluster.api.pods_of_sets(&sets)).await?;
-        Ok(pods.iter().any(|pod| !has_users(pod.as_pod())))
+        Ok(pods.iter().any(|pod| !pod.as_pod().has_users()))
     }
 }
 
@@ -64,8 +64,4 @@ impl Run<'_> {
 fn http_rule(object: &Manifest) -> Option<&Value> {
     let is_policy = object.is_kind("NetworkPolicy") && !object.is_extra() && !object.is_prerendered();
     Some(&object.spec()["ingress"][0]).filter(|rule| is_policy && rule["ports"][0]["port"] == HTTP_PORT)
-}
-
-fn has_users(pod: PodView<'_>) -> bool {
-    pod.rqlite_container().flag("auth").is_some()
 }

@@ -5,6 +5,7 @@ mod certificates;
 mod dry_run;
 mod health;
 mod hooks;
+mod local_volumes;
 mod names;
 mod nodes;
 mod quota;

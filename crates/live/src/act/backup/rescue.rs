@@ -5,6 +5,7 @@ use std::path::Path;
 use rqchart_core::internal::plan::quoted;
 use tempfile::NamedTempFile;
 
+use super::state_after;
 use super::{NewestCopy, RETRIES, keep, new_part};
 use crate::act::examine::Examination;
 use crate::act::volume::Volume;
@@ -28,6 +29,20 @@ impl Release {
         // The commands of the other steps begin with that one, or have nothing to save.
         let can_save = matches!(diagnosis.remedy, Remedy::Rebuild(_) | Remedy::Lead);
         diagnosis.explain(if can_save { damage.and(&format!("This saves an intact database: {save}")) } else { damage })
+    }
+
+    /// Saves the rows that a load may give to all pods. Fails if the pods differ, and a person must decide which one is right.
+    pub(in crate::act) async fn back_up_right_rows(&self, file: &Path) -> Result<Content> {
+        let examination =
+            self.options.retry_while_busy(RETRIES, || async { self.examine(self.observe_with_faults().await?).await });
+        let examination = examination.await?;
+        let diagnosis = examination.diagnosis();
+        let Some(pod) = diagnosis.pod_to_copy()? else { return self.back_up(file).await };
+        self.options.warn(&format!("the leader is damaged or outvoted, so the backup comes from {pod}"));
+        let (_, leader) = examination.current.leader()?;
+        let node = examination.current.node(pod)?;
+        let save = || async { self.save(node, &state_after(node, leader.database_index).await?, false, file).await };
+        self.options.retry_while_busy(RETRIES, save).await
     }
 
     /// Saves the copy that the diagnosis ranks first.

@@ -28,7 +28,11 @@ impl Release {
     pub(crate) async fn save_scheduled_copy(&self, copy: Option<&str>, file: &Path) -> Result<SavedCopy> {
         let part = new_part(file)?;
         let cron_job = self.required_cron_job().await?;
-        let (name, checked, content) = Box::pin(newest::fetch(&self.jobs(), &cron_job, copy)).await?;
+        let newest::Fetched { name, file: checked, content, held } =
+            Box::pin(newest::fetch(&self.jobs(), &cron_job, copy)).await?;
+        for warning in &held {
+            self.options.warn(warning);
+        }
         // The temporary file may be on another file system.
         tokio::fs::copy(checked.path(), part.path()).await.map_err(|error| Error::file("write", file, error))?;
         keep(part, file)?;

@@ -10,6 +10,7 @@ use rqchart_core::internal::plan::quoted;
 use crate::act::backup::{keep, new_part};
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
+use crate::judge::change::ids::LOG_NOT_CHECKED;
 use crate::judge::recovery::ends_in_transaction;
 use crate::observe::content::Content;
 use crate::observe::observation::{Observation, SeenPod};
@@ -50,8 +51,8 @@ impl Release {
         match self.options.reconnect(|| self.api.run(container, SCRIPT, &["try"], limit)).await?.trim() {
             "open" => {}
             "no room" => {
-                self.options.warn(&format!("{pod} has no room to check whether its log ends inside a transaction"));
-                return Ok(());
+                let risk = format!("{pod} has no room to check whether its log ends inside a transaction");
+                return self.options.accept_risk(LOG_NOT_CHECKED, &risk);
             }
             _ => return Ok(()),
         }

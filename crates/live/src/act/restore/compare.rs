@@ -3,6 +3,7 @@
 use futures_util::future::try_join_all;
 
 use super::Restore;
+use crate::act::backup::state_after;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Encoding, Node, NodeState};
 use crate::error::{Error, Result};
@@ -97,13 +98,4 @@ impl Release {
         let content = Content::read(file.path(), &format!("the backup of {}", node.pod), node.has_extensions).await?;
         Ok(content.differences(&restore.content))
     }
-}
-
-/// Returns the state of a node that has applied a log index.
-pub(super) async fn state_after(node: &Node, index: u64) -> Result<NodeState> {
-    let state = node.state().await?;
-    if state.database_index.max(state.snapshot_index) < index {
-        return Err(Error::failed(format!("{} hasn't caught up", node.pod)));
-    }
-    Ok(state)
 }

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 
-use super::compare::state_after;
 use super::load::RETRIES;
+use crate::act::backup::state_after;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Encoding, Node};
 use crate::error::{Result, answered};

@@ -83,11 +83,11 @@ impl<E: SqlEndpoint> SqlSession<E> {
             let statement = &plan.statements[index];
             match statement.kind {
                 Kind::Begin | Kind::Commit | Kind::Rollback => continue,
-                Kind::Set(FOREIGN_KEYS, _) if plan.input == SqlInput::Script && !batch.is_atomic => continue,
+                Kind::Set(FOREIGN_KEYS, _) if plan.input == SqlInput::Script && !batch.is_atomic() => continue,
                 _ => {}
             }
             let can_repeat = statement.kind == Kind::Query
-                && !batch.is_atomic
+                && !batch.is_atomic()
                 && !begins_with(statement.text, "pragma explain")
                 && self.is_plain(statement);
             if !(can_repeat && self.restore_values(statement.text, &mut result).await) {

@@ -12,8 +12,13 @@ use crate::error::Result;
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Batch {
     pub(super) statements: Range<usize>,
-    /// Whether there are several, and an error undoes them all.
-    pub(super) is_atomic: bool,
+}
+
+impl Batch {
+    /// Whether it has several statements. An error undoes them all.
+    pub(super) fn is_atomic(&self) -> bool {
+        self.statements.len() > 1
+    }
 }
 
 pub(super) fn group(statements: &[Statement<'_>], input: SqlInput) -> Result<Vec<Batch>> {
@@ -25,12 +30,10 @@ pub(super) fn group(statements: &[Statement<'_>], input: SqlInput) -> Result<Vec
         let length = match first.kind {
             _ if input == SqlInput::Command && only_ends_transaction(statements) => 1,
             Kind::Begin | Kind::Commit | Kind::Rollback | Kind::Savepoint => checked_transaction(rest, input)?,
-            _ if matches!(input, SqlInput::Lines | SqlInput::Terminal) => 1,
+            _ if input == SqlInput::Terminal => 1,
             _ => rest.iter().take_while(|it| it.kind == Kind::Write && !begins_with(it.text, alone)).count().max(1),
         };
-        // An error skips the rest of its line, which may have the COMMIT.
-        let is_atomic = rest[..length].windows(2).any(|pair| input != SqlInput::Lines || pair[0].line == pair[1].line);
-        batches.push(Batch { statements: at..at + length, is_atomic });
+        batches.push(Batch { statements: at..at + length });
         at += length;
     }
     Ok(batches)
@@ -105,8 +108,8 @@ mod tests {
         let sql = "DROP TABLE a; PRAGMA foreign_keys=OFF; BEGIN; SAVEPOINT s; SELECT 1; ROLLBACK TO s; END;
             SAVEPOINT a; SAVEPOINT b; RELEASE b; RELEASE \"A\"; DELETE FROM b; DELETE FROM c";
         assert_eq!(lengths(sql, SqlInput::Script), Ok(vec![1, 1, 5, 4, 2]));
-        assert_eq!(lengths(sql, SqlInput::Lines), Ok(vec![1, 1, 5, 4, 1, 1]));
-        assert_eq!(lengths(sql, SqlInput::LinesUntilError), lengths(sql, SqlInput::Script));
+        assert_eq!(lengths(sql, SqlInput::Terminal), Ok(vec![1, 1, 5, 4, 1, 1]));
+        assert_eq!(lengths(sql, SqlInput::Lines), lengths(sql, SqlInput::Script));
         assert!(lengths(sql, SqlInput::Command).is_err());
         assert_eq!(lengths("COMMIT;", SqlInput::Command), Ok(vec![1]));
         assert!(lengths("DELETE FROM a; COMMIT", SqlInput::Command).is_err());

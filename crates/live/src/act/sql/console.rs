@@ -40,10 +40,8 @@ pub struct SqlConsole<E> {
     /// The session that runs its statements.
     pub session: SqlSession<E>,
     settings: BTreeMap<&'static str, String>,
-    failed_statements: usize,
-    failed_commands: usize,
-    /// Whether the first failure ends the input, also that of `.read`.
-    bails: bool,
+    /// Whether a statement or a dot command has failed. That ends the input, also that of `.read`.
+    has_failed: bool,
 }
 
 impl SqlInput {
@@ -70,32 +68,17 @@ impl<E: SqlEndpoint> SqlConsole<E> {
         Self {
             session: SqlSession::new(endpoint),
             settings: settings.map(|(name, it)| (name, it.to_owned())).collect(),
-            failed_statements: 0,
-            failed_commands: 0,
-            bails: false,
+            has_failed: false,
         }
     }
 
-    /// Returns a sentence that says how many statements and dot commands have failed, if any has.
-    pub fn failures(&self) -> Option<String> {
-        let counts = [(self.failed_statements, "statement"), (self.failed_commands, "dot command")];
-        let part = |(count, noun)| (count > 0).then(|| format!("{count} {noun}{}", if count > 1 { "s" } else { "" }));
-        let parts: Vec<_> = counts.into_iter().filter_map(part).collect();
-        (!parts.is_empty()).then(|| format!("{} failed", parts.join(" and ")))
-    }
-
-    fn has_bailed(&self) -> bool {
-        self.bails && self.failed_statements + self.failed_commands > 0
-    }
-
-    /// Judges and runs some input. A statement that fails is no error. It skips the rest of its line, or with
-    /// [`SqlInput::LinesUntilError`] of the input.
+    /// Judges and runs some input, up to its first failure. Returns whether all of it has succeeded.
     ///
     /// # Errors
     /// If the input is refused, or the pod doesn't answer.
-    pub async fn run(&mut self, text: &str, input: SqlInput, screen: &mut impl SqlScreen) -> Result<()> {
-        self.bails = input == SqlInput::LinesUntilError;
-        self.run_nested(text, input, screen, false).await
+    pub async fn run(&mut self, text: &str, input: SqlInput, screen: &mut impl SqlScreen) -> Result<bool> {
+        self.has_failed = false;
+        self.run_nested(text, input, screen, false).await.map(|()| !self.has_failed)
     }
 
     /// `is_nested` says that the input comes from a dot command.
@@ -110,15 +93,11 @@ impl<E: SqlEndpoint> SqlConsole<E> {
         if !screen.allows(&plan) {
             return Err(Error::refused("the SQL hasn't run, because of the warnings"));
         }
-        let mut failed_line = 0;
         for batch in &plan.batches {
             let statements = &plan.statements[batch.statements.clone()];
             let (first, last) = (statements[0].line, statements[statements.len() - 1].line);
-            if self.has_bailed() {
+            if self.has_failed {
                 break;
-            }
-            if first == failed_line {
-                continue;
             }
             let results = match self.session.run(&plan, batch).await {
                 Ok(results) => results,
@@ -126,29 +105,25 @@ impl<E: SqlEndpoint> SqlConsole<E> {
                     let outcome = if error.kind() == ErrorKind::Refused { "hasn't run" } else { "may have run" };
                     print_error(error, screen)
                         .map_err(|error| error.and(&format!("Line {first} {outcome}, and later lines haven't")))?;
-                    self.failed_statements += 1;
-                    failed_line = last;
-                    continue;
+                    self.has_failed = true;
+                    break;
                 }
             };
-            // A transaction that can't begin is undone, too.
-            let undoes_all = |index: &usize| batch.is_atomic || *index == 0 && statements.len() > 1;
-            if let Some(index) = results.iter().position(|it| it["error"].is_string()).filter(undoes_all) {
+            if let Some(index) = results.iter().position(|it| it["error"].is_string()).filter(|_| batch.is_atomic()) {
                 self.print_result(&results[index], screen).await?;
                 let lines = if first < last { format!(": lines {first} to {last}") } else { String::new() };
                 screen.warn(&format!(
                     "line {} has failed, so its whole transaction is undone{lines}",
                     statements[index].line
                 ));
-                self.failed_statements += 1;
-                failed_line = last;
-                continue;
+                self.has_failed = true;
+                break;
             }
             for (statement, result) in statements.iter().zip(&results) {
                 if statement.kind == Kind::DotCommand {
                     if let Err(error) = Box::pin(self.command(statement.text, screen, is_nested)).await {
                         print_error(error, screen)?;
-                        self.failed_commands += 1;
+                        self.has_failed = true;
                     }
                     continue;
                 }
@@ -156,10 +131,7 @@ impl<E: SqlEndpoint> SqlConsole<E> {
                 if let Some(warning) = missing_rows(statement, result) {
                     screen.warn(&warning);
                 }
-                if result["error"].is_string() {
-                    self.failed_statements += 1;
-                    failed_line = statement.line;
-                }
+                self.has_failed |= result["error"].is_string();
             }
         }
         Ok(())
@@ -214,8 +186,7 @@ impl<E: SqlEndpoint> SqlConsole<E> {
                 })?;
                 match PipedInput::read(text.as_bytes()).await? {
                     PipedInput::Lines(lines) => {
-                        let input = if self.bails { SqlInput::LinesUntilError } else { SqlInput::Lines };
-                        self.run_nested(&String::from_utf8_lossy(&lines), input, screen, true).await?;
+                        self.run_nested(&String::from_utf8_lossy(&lines), SqlInput::Lines, screen, true).await?;
                     }
                     PipedInput::Sql(sql) => self.run_nested(&sql, SqlInput::Terminal, screen, true).await?,
                 }
@@ -231,11 +202,11 @@ impl<E: SqlEndpoint> SqlConsole<E> {
                 }
                 None if is_known_command(line) => {
                     let output = self.session.endpoint.in_pod(PodTask::Command(line)).await?;
-                    self.failed_commands += usize::from(output.lines().any(|line| line.starts_with("ERR! ")));
+                    self.has_failed |= output.lines().any(|line| line.starts_with("ERR! "));
                     screen.print(&output);
                 }
                 None => {
-                    self.failed_commands += 1;
+                    self.has_failed = true;
                     screen.print(&format!("Error: unknown command .{name}: see .help\n"));
                 }
             },
@@ -255,7 +226,7 @@ impl<E: SqlEndpoint> SqlConsole<E> {
     }
 }
 
-/// Prints an error after which the next lines can run, and returns any other.
+/// Prints an error of the SQL or of a dot command, and returns any other.
 fn print_error(error: Error, screen: &mut impl SqlScreen) -> Result<()> {
     if error.is_transport_error() || matches!(error.kind(), ErrorKind::NoAnswer | ErrorKind::Refused) {
         return Err(error);

@@ -10,6 +10,7 @@ use super::statement::SqlInput;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{IdleConnection, Node, NodeState};
 use crate::error::{Error, Result};
+use crate::judge::change::ids::RANDOM_VALUES;
 
 /// What a dot command needs from the pod.
 #[derive(Debug, Clone, Copy)]
@@ -37,6 +38,8 @@ pub trait SqlEndpoint {
     fn memory_limit(&self) -> Option<u64>;
     /// Returns whether all nodes have stacks for deep SQL.
     fn has_large_stacks(&self) -> bool;
+    /// Returns whether SQL may give many rows one random value, or each node another one.
+    fn allows_random_values(&self) -> bool;
     /// Returns whether a client has left a transaction open. False if that is unknown, as without the permission `status`.
     fn has_open_transaction(&mut self) -> impl Future<Output = bool> + Send;
     /// Returns the command that restores a backup, for advice.
@@ -59,6 +62,8 @@ pub struct PodEndpoint {
     observer: Node,
     checks_foreign_keys: bool,
     has_large_stacks: bool,
+    /// Whether a person is asked about doubtful SQL.
+    asks_person: bool,
     memory_limit: Option<u64>,
     idle: Option<IdleConnection>,
 }
@@ -94,6 +99,7 @@ impl Release {
             observer,
             checks_foreign_keys,
             has_large_stacks,
+            asks_person: input == SqlInput::Terminal,
             memory_limit,
             idle: None,
         })
@@ -126,6 +132,10 @@ impl SqlEndpoint for PodEndpoint {
 
     fn memory_limit(&self) -> Option<u64> {
         self.memory_limit
+    }
+
+    fn allows_random_values(&self) -> bool {
+        self.asks_person || self.release.options.allows(RANDOM_VALUES)
     }
 
     fn has_large_stacks(&self) -> bool {

@@ -13,6 +13,8 @@ use crate::error::Result;
 
 const OPEN_TRANSACTION: &str = "another client has left a transaction open. A single write joins it: no read sees that write before a \
     COMMIT, and a ROLLBACK drops it. Several writes in one transaction fail. rqchart status says how to end it";
+const SAME_RANDOM_VALUE: &str = "all rows of the statement get the same random value. If it has several, write one statement for each \
+    row, with its key in WHERE or with VALUES";
 
 #[derive(Debug, Default)]
 pub(super) struct Judgement {
@@ -21,6 +23,8 @@ pub(super) struct Judgement {
     pub(super) warnings: Vec<String>,
     /// Whether a warning says that the result may not be that of SQLite.
     pub(super) is_doubtful: bool,
+    /// The warnings that many rows get one random value, or that each node draws its own.
+    pub(super) random_values: Vec<String>,
 }
 
 /// What is known about the cluster that runs the statements.
@@ -76,21 +80,18 @@ pub(super) fn judge(statements: &[Statement<'_>], facts: &Facts) -> Result<Judge
             warnings.push(format!("line {}: PRAGMA {name} is skipped, because rqlite sets up the file and its connections itself. Remove it", statement.line));
         }
     }
-    for source in [Volatile::Random, Volatile::Time] {
-        let (hazards, lines): (Vec<_>, _) = judge.hazards.iter().filter(|(it, _)| it.source == source).cloned().unzip();
-        judge
-            .doubts
-            .extend(sql::summarize(&hazards, source).map(|it| (format!("{it}. Instead, {}", source.advice()), lines)));
-    }
+    let [random, time] = [Volatile::Random, Volatile::Time].map(|source| judge.doubt_of_hazards(source));
+    let is_random = |doubt: &String| doubt == SAME_RANDOM_VALUE || random.as_ref().is_some_and(|(it, _)| it == doubt);
+    judge.doubts.extend(random.clone().into_iter().chain(time));
+    let mut random_values = Vec::new();
     for (doubt, lines) in &judge.doubts {
         let first: Vec<_> = lines.iter().take(5).map(|line| format!("line {line}")).collect();
-        warnings.push(format!(
-            "{}{}: {doubt}",
-            first.join(", "),
-            if lines.len() > first.len() { " and more" } else { "" }
-        ));
+        let more = if lines.len() > first.len() { " and more" } else { "" };
+        let warning = format!("{}{more}: {doubt}", first.join(", "));
+        random_values.extend(is_random(doubt).then(|| warning.clone()));
+        warnings.push(warning);
     }
-    Ok(Judgement { edits, warnings, is_doubtful: !judge.doubts.is_empty() })
+    Ok(Judgement { edits, warnings, is_doubtful: !judge.doubts.is_empty(), random_values })
 }
 
 /// Returns the first statement that would join or end another client's transaction. To end it is the purpose of a single COMMIT or ROLLBACK.
@@ -124,7 +125,7 @@ impl Judge {
                 Some(Repetition::ChoosesRows) => {
                     return Err(statement.refuse("it chooses rows at random, and each node would choose others. SELECT their keys first, and name them in the statement"));
                 }
-                Some(Repetition::EachRow) => self.doubt(statement, "all rows of the statement get the same random value. If it has several, write one statement for each row, with its key in WHERE or with VALUES"),
+                Some(Repetition::EachRow) => self.doubt(statement, SAME_RANDOM_VALUE),
                 _ => {}
             }
         }
@@ -137,6 +138,12 @@ impl Judge {
 
     fn doubt(&mut self, statement: &Statement<'_>, text: &str) {
         self.doubts.entry(text.to_owned()).or_default().insert(statement.line);
+    }
+
+    /// Returns one doubt for all hazards with a source, and their lines.
+    fn doubt_of_hazards(&self, source: Volatile) -> Option<(String, BTreeSet<usize>)> {
+        let (hazards, lines): (Vec<_>, _) = self.hazards.iter().filter(|(it, _)| it.source == source).cloned().unzip();
+        Some((format!("{}. Instead, {}", sql::summarize(&hazards, source)?, source.advice()), lines))
     }
 
     fn add_hazards(&mut self, statement: &Statement<'_>, hazards: Vec<Hazard>) {
@@ -259,7 +266,9 @@ mod tests {
             ("INSERT INTO person (name) SELECT a FROM of_an_extension(1)", "card.code"),
             ("INSERT INTO t (a) SELECT 1 FROM of_an_extension(1), outside", "view inside"),
         ] {
-            let Judgement { warnings, is_doubtful, .. } = judged(sql).unwrap();
+            let Judgement { warnings, is_doubtful, random_values, .. } = judged(sql).unwrap();
+            let is_about_time = ["view inside", "line 1, line 2: "].contains(&text);
+            assert_eq!(random_values.is_empty(), is_about_time, "{sql}");
             assert!(is_doubtful && warnings.len() == 1 && warnings[0].contains(text), "{sql}: {warnings:?}");
             // SQL that is cut off causes no panic.
             (0..sql.len()).for_each(|end| drop(judged(&sql[..end])));

@@ -50,7 +50,6 @@ pub(super) struct Request {
 /// What a request is made of.
 pub(super) struct Parts<'a> {
     pub(super) statements: &'a [Statement<'a>],
-    pub(super) is_atomic: bool,
     pub(super) input: SqlInput,
     pub(super) flags: &'a Flags,
     /// See [`Request::is_plain`].
@@ -66,10 +65,14 @@ pub(super) fn reads_last_write(text: &str) -> bool {
 }
 
 impl Parts<'_> {
+    fn is_atomic(&self) -> bool {
+        self.statements.len() > 1
+    }
+
     /// In a transaction, each node runs a query and keeps its rows in memory. So a script gets only those of pragmas.
     fn shows_query(&self, statement: &Statement<'_>) -> bool {
         let is_pragma = || tokens(statement.text).any(|token| token.is("pragma pragma_foreign_key_check"));
-        statement.kind == Kind::Query && (!self.is_atomic || self.input.is_console() || is_pragma())
+        statement.kind == Kind::Query && (!self.is_atomic() || self.input.is_console() || is_pragma())
     }
 
     /// Returns the SQL of each statement that is sent, with its index.
@@ -77,7 +80,7 @@ impl Parts<'_> {
         texts.into_iter().enumerate().filter_map(|(index, text)| match self.statements[index].kind {
             // In a transaction, SQLite ignores PRAGMA foreign_keys.
             Kind::Skipped | Kind::DotCommand | Kind::Set(FOREIGN_KEYS, _) => None,
-            Kind::Begin | Kind::Commit | Kind::Rollback if self.statements.len() > 1 => None,
+            Kind::Begin | Kind::Commit | Kind::Rollback if self.is_atomic() => None,
             Kind::Set(flag, is_on) => Some((index, flags::set(flag, is_on))),
             _ => Some((index, text)),
         })
@@ -102,8 +105,8 @@ impl Request {
                 .filter_map(|statement| if let Kind::Set(flag, _) = statement.kind { Some(flag) } else { None }),
         );
         let commits = statements[statements.len() - 1].kind != Kind::Rollback;
-        if is_plain || parts.is_atomic && commits && touched.is_empty() && path == EXECUTE {
-            if parts.is_atomic {
+        if is_plain || parts.is_atomic() && commits && touched.is_empty() && path == EXECUTE {
+            if parts.is_atomic() {
                 request.parameters.push_str("&transaction");
             } else if statements[0].kind == Kind::Query {
                 request.push(LOAD_SCHEMA.to_owned(), ResultUse::Ignored);
@@ -112,10 +115,10 @@ impl Request {
             return request;
         }
         let set: String = flags.changed.iter().map(|it| flags::set(it, !flags.is_on_in_release(it)) + "; ").collect();
-        if parts.is_atomic {
+        if parts.is_atomic() {
             request.add_chain(parts, texts, &set, commits);
         } else {
-            request.add_list(parts, texts, &set, commits);
+            request.add_single(parts, texts, &set);
         }
         for flag in touched {
             request.write(&flags::set(flag, flags.is_on_in_release(flag)), ResultUse::Ignored);
@@ -123,30 +126,14 @@ impl Request {
         request
     }
 
-    /// Adds one statement, or a transaction that goes on after an error.
-    fn add_list(&mut self, parts: &Parts<'_>, texts: Vec<String>, set: &str, commits: bool) {
-        let is_transaction = self.statements > 1;
-        if is_transaction {
-            // BEGIN fails if another client has left a transaction open. The savepoint `rqchart` exists only in this one.
-            self.write(&format!("{set}BEGIN; SAVEPOINT rqchart"), ResultUse::Check(0));
-            self.write("SAVEPOINT rqchart_all", ResultUse::Ignored);
-        } else {
-            self.write(&format!("{set}SELECT 1"), ResultUse::Check(0));
-        }
+    fn add_single(&mut self, parts: &Parts<'_>, texts: Vec<String>, set: &str) {
+        self.write(&format!("{set}SELECT 1"), ResultUse::Check(0));
         for (index, text) in parts.statements(texts) {
             match parts.statements[index].kind {
                 Kind::Query => self.push(text, ResultUse::Result(index)),
                 Kind::Write if !begins_with(&text, "pragma") => self.push(text, ResultUse::Result(index)),
                 _ => self.write(&text, ResultUse::Result(index)),
             }
-        }
-        if is_transaction {
-            let end = if commits { "COMMIT" } else { "ROLLBACK" };
-            self.write(&format!("RELEASE rqchart; SAVEPOINT rqchart; {end}"), ResultUse::Check(self.statements - 1));
-            // A COMMIT that fails leaves its transaction open.
-            self.write("RELEASE rqchart; ROLLBACK", ResultUse::Ignored);
-            // In another client's transaction, only the statements of this request are undone.
-            self.write("ROLLBACK TO rqchart_all; RELEASE rqchart_all", ResultUse::Ignored);
         }
     }
 
@@ -236,8 +223,7 @@ mod tests {
     fn only_a_result_for_each_statement_is_a_success() {
         let (input, flags) = (SqlInput::Command, &Flags::default());
         let statements = &input.statements("DELETE FROM a; DELETE FROM b");
-        let request =
-            Request::new(&Parts { statements, is_atomic: true, input, flags, is_plain: false }, vec![String::new(); 2]);
+        let request = Request::new(&Parts { statements, input, flags, is_plain: false }, vec![String::new(); 2]);
         for response in [json!({ "results": [{}] }), json!({ "error": "leadership lost" }), json!(null)] {
             assert!(request.results(response).is_err());
         }

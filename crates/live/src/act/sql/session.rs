@@ -12,7 +12,8 @@ use super::judge::{Facts, Judgement, first_change, judge};
 use super::pin::{self, Edit};
 use super::request::{EXECUTE, Parts, QUERY, Request, reads_last_write};
 use super::statement::{Kind, SqlInput, Statement};
-use crate::error::{Error, ErrorKind, Result};
+use crate::error::{Error, ErrorKind, Obstacle, Result};
+use crate::judge::change::ids::RANDOM_VALUES;
 use crate::observe::schema;
 
 /// The memory that is assumed for pods without a limit.
@@ -72,7 +73,7 @@ impl<E: SqlEndpoint> SqlSession<E> {
     /// Splits and judges SQL. Changes nothing.
     ///
     /// # Errors
-    /// If a statement can't be replicated, or a transaction has no end or is too large.
+    /// If a statement can't be replicated or has random values that aren't allowed, or a transaction has no end or is too large.
     pub async fn plan<'a>(&mut self, sql: &'a str, input: SqlInput) -> Result<SqlPlan<'a>> {
         let statements = input.statements(sql);
         if statements.is_empty() && !input.is_console() {
@@ -92,7 +93,11 @@ impl<E: SqlEndpoint> SqlSession<E> {
             has_open_transaction: first_change(&statements).is_some() && self.endpoint.has_open_transaction().await,
         };
         let mut judgement = judge(&statements, &facts)?;
-        for Batch { statements: range, .. } in &batches {
+        if !judgement.random_values.is_empty() && !self.endpoint.allows_random_values() {
+            let message = format!("nothing has run, because of {}", judgement.random_values.join("\nand of "));
+            return Err(Obstacle::new(RANDOM_VALUES, message).into());
+        }
+        for Batch { statements: range } in &batches {
             let warning = self.check_blobs(&statements[range.clone()], &judgement.edits[range.clone()])?;
             judgement.is_doubtful |= warning.is_some();
             judgement.warnings.extend(warning);
@@ -170,7 +175,6 @@ impl<E: SqlEndpoint> SqlSession<E> {
             .collect::<Result<_>>()?;
         let parts = Parts {
             statements,
-            is_atomic: batch.is_atomic,
             input: plan.input,
             flags: &self.flags,
             is_plain: statements.len() == 1 && self.is_plain(&statements[0]),

@@ -14,18 +14,16 @@ const READING: &str = "foreign_key_check foreign_key_list index_info index_list 
 /// The pragmas that write to the file, and not to the connection.
 const WRITING: &str = "application_id auto_vacuum incremental_vacuum optimize schema_version user_version";
 
-/// Where SQL comes from. That decides about semicolons, transactions and errors.
+/// Where SQL comes from. That decides about semicolons and transactions. An error undoes its transaction, and ends the input.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SqlInput {
     /// Consecutive writes run in one transaction. The SQL can't begin a transaction itself.
     Command,
     /// The same, but it may also have transactions of its own.
     Script,
-    /// Each line is a dot command or whole statements. A transaction goes on after an error, as in sqlite3.
+    /// Each line is a dot command or whole statements. It has the transactions of a script.
     Lines,
-    /// The same lines, but with the transactions of a script. The first error undoes its transaction, and ends the input.
-    LinesUntilError,
-    /// One dot command, or statements. An error undoes its transaction, because the person has seen no result before the COMMIT.
+    /// One dot command, or statements. Only those between BEGIN and COMMIT run in one transaction.
     Terminal,
 }
 
@@ -64,14 +62,13 @@ impl Statement<'_> {
 impl SqlInput {
     /// Whether it has dot commands.
     pub fn is_console(self) -> bool {
-        matches!(self, Self::Lines | Self::LinesUntilError | Self::Terminal)
+        matches!(self, Self::Lines | Self::Terminal)
     }
 
     pub(super) fn statements(self, text: &str) -> Vec<Statement<'_>> {
         let text = without_mark(text);
         let mut statements = Vec::new();
-        let parts =
-            if matches!(self, Self::Lines | Self::LinesUntilError) { text.lines().collect() } else { vec![text] };
+        let parts = if self == Self::Lines { text.lines().collect() } else { vec![text] };
         for (before, part) in parts.into_iter().enumerate() {
             if self.is_console() && is_dot_command(part) {
                 statements.push(Statement { text: part.trim(), line: before + 1, kind: Kind::DotCommand });

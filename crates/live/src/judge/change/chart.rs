@@ -9,7 +9,6 @@ use rqchart_core::plan::ChartChange;
 
 use super::desired::Desired;
 use super::ids::DROPPED_CHART;
-use super::options::ApplyOptions;
 use crate::connect::kubernetes::reference;
 use crate::error::Obstacle;
 use crate::observe::revision::{OwnChart, Revision, RevisionChart, applied_revisions};
@@ -26,23 +25,12 @@ pub(super) fn change(history: &[Revision], desired: &Desired) -> Option<ChartCha
     Some(ChartChange::new(old.map(ToString::to_string), new))
 }
 
-/// Returns the warning about a chart that is left behind, or the refusal if the options ask for one.
-pub(super) fn check_dropped(
-    history: &[Revision],
-    desired: &Desired,
-    options: &ApplyOptions,
-    target: &Target,
-) -> Result<Option<String>, Obstacle> {
-    let Some(warning) = warning(history, desired, target) else { return Ok(None) };
-    let has_stored_chart = applied_revisions(history).next_back().is_some_and(Revision::has_own_chart);
-    let is_dropped = has_stored_chart && desired.chart.is_none() && !desired.intent.is_rollback();
-    if is_dropped && options.protect_chart && !options.allows(DROPPED_CHART) {
-        return Err(Obstacle::new(DROPPED_CHART, warning));
-    }
-    Ok(Some(warning))
+/// Refuses a change that leaves the release's own chart behind.
+pub(super) fn check_dropped(history: &[Revision], desired: &Desired, target: &Target) -> Option<Obstacle> {
+    describe_loss(history, desired, target).map(|message| Obstacle::new(DROPPED_CHART, message))
 }
 
-fn warning(history: &[Revision], desired: &Desired, target: &Target) -> Option<String> {
+fn describe_loss(history: &[Revision], desired: &Desired, target: &Target) -> Option<String> {
     let last = applied_revisions(history).next_back()?;
     let is_missing = |object: &Manifest, others: &[Manifest]| {
         !others.iter().any(|it| it.name == object.name && it.group_kind().is(object.group_kind()))
@@ -72,7 +60,7 @@ fn warning(history: &[Revision], desired: &Desired, target: &Target) -> Option<S
     let deletion = if deleted.is_empty() { String::new() } else { format!(", and deletes {}", names(&deleted)) };
     let advice = match (is_rollback, &desired.chart) {
         (false, None) => {
-            format!(". To keep the chart, add --reuse-values or --chart, or add {}", line_to_add(Some(old)))
+            format!(". To keep the chart, add --reuse-application or --chart, or add {}", line_to_add(Some(old)))
         }
         _ => String::new(),
     };
@@ -101,30 +89,30 @@ mod tests {
     use crate::observe::revision::{RevisionStatus, examples};
 
     #[test]
-    fn only_a_change_that_leaves_a_chart_behind_gets_a_warning() {
+    fn only_a_change_that_leaves_a_chart_behind_is_refused() {
         let desired = |chart: Option<&str>, values: &str| {
             let mut desired =
                 Desired::from_manifests("rqlite", &render(values, &Target::default()).unwrap(), json!({}));
             desired.chart = chart.and_then(|name| OwnChart::new(&example(name, ""), &json!({}), &json!({})));
             desired
         };
-        let warning = |old: Option<&str>, has_own_object: bool, new: &Desired| {
+        let refusal = |old: Option<&str>, has_own_object: bool, new: &Desired| {
             let (mut history, mut old) = (examples(&[RevisionStatus::Succeeded]), desired(old, ""));
             let own = json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "own" } });
             old.objects.extend(has_own_object.then(|| manifest(own)));
             history[0].objects = old.objects.into_iter().map(|it| it.object).collect();
             (history[0].chart, history[0].values) = (RevisionChart::new(old.chart), old.values);
-            warning(&history, new, &Target::default()).unwrap_or_default()
+            describe_loss(&history, new, &Target::default()).unwrap_or_default()
         };
-        assert_eq!(warning(Some("shop"), true, &desired(Some("shop"), "")), "");
-        assert_eq!(warning(None, false, &desired(None, "networkPolicy: {enabled: false}")), "");
-        let dropped = warning(Some("shop"), true, &desired(None, ""));
+        assert_eq!(refusal(Some("shop"), true, &desired(Some("shop"), "")), "");
+        assert_eq!(refusal(None, false, &desired(None, "networkPolicy: {enabled: false}")), "");
+        let dropped = refusal(Some("shop"), true, &desired(None, ""));
         assert!(
             dropped.contains(
                 "shop 1.0.0. This change replaces it by the built-in chart, and deletes ConfigMap/own. To keep"
             )
         );
-        assert!(warning(Some("shop"), false, &desired(Some("blog"), "")).ends_with("by the chart blog 1.0.0"));
-        assert!(warning(None, true, &desired(None, "")).starts_with("this deletes ConfigMap/own, which revision 1"));
+        assert!(refusal(Some("shop"), false, &desired(Some("blog"), "")).ends_with("by the chart blog 1.0.0"));
+        assert!(refusal(None, true, &desired(None, "")).starts_with("this deletes ConfigMap/own, which revision 1"));
     }
 }

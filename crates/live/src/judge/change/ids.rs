@@ -29,4 +29,12 @@ ids! {
     DROPPED_MANIFESTS "dropped-manifests"
     NO_PASSWORD "no-password"
     INCOMPLETE_USER "incomplete-user"
+    UNPINNED_VOLUMES "unpinned-volumes"
+    RANDOM_VALUES "random-values"
+    HELD_BACKUP "held-backup"
+    CLIENTS_NOT_KEPT_AWAY "clients-not-kept-away"
+    DATA_NOT_SAVED "data-not-saved"
+    LOG_NOT_CHECKED "log-not-checked"
+    SNAPSHOT_NOT_CHECKED "snapshot-not-checked"
+    DROPPED_VALUES "dropped-values"
 }

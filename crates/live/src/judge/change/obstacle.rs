@@ -6,11 +6,12 @@ use rqchart_core::plan::{Action, ConsequenceKind, Plan};
 
 use super::differences::BROKEN;
 use super::ids::{
-    BACKUP_NOT_LOADED, CERTIFICATE_INVALID, DROPPED_CHART, DROPPED_MANIFESTS, HOOKS_NEED_DATABASE, INCOMPLETE_USER,
-    MISSING_OBJECT, NO_NODE, NO_PASSWORD, NO_ROOM, NO_SAFE_STEPS, QUOTA, REJECTED, SHARED_UPLOAD, UNHEALTHY,
-    UPLOAD_LOST,
+    self, DROPPED_VALUES, FORBIDDEN, HELD_BACKUP, HOOKS_NEED_DATABASE, MISSING_NAMESPACE, MISSING_OBJECT, NAME_TAKEN,
+    NO_NODE, NO_SAFE_STEPS, QUOTA, REJECTED, UNHEALTHY,
 };
 use crate::error::{Error, Obstacle, ReleaseState, Result};
+use crate::observe::scheduled::newest::Fetched;
+use crate::options::Options;
 
 impl Obstacle {
     pub(crate) fn new(id: &'static str, message: String) -> Self {
@@ -21,23 +22,9 @@ impl Obstacle {
     /// Returns the ids that can be allowed.
     pub fn allowable() -> impl Iterator<Item = &'static str> {
         let kinds = ConsequenceKind::ALL.iter().filter(|kind| is_obstacle(**kind));
-        // These checks can be wrong, such as with a cluster autoscaler.
-        kinds.map(|kind| kind.name()).chain([
-            MISSING_OBJECT,
-            NO_NODE,
-            NO_ROOM,
-            UNHEALTHY,
-            QUOTA,
-            REJECTED,
-            BACKUP_NOT_LOADED,
-            SHARED_UPLOAD,
-            CERTIFICATE_INVALID,
-            UPLOAD_LOST,
-            DROPPED_CHART,
-            DROPPED_MANIFESTS,
-            NO_PASSWORD,
-            INCOMPLETE_USER,
-        ])
+        // The other checks can be wrong, such as with a cluster autoscaler, or are about a risk that a person may take.
+        let never = [NO_SAFE_STEPS, NAME_TAKEN, MISSING_NAMESPACE, FORBIDDEN, HOOKS_NEED_DATABASE, DROPPED_VALUES];
+        kinds.map(|kind| kind.name()).chain(ids::ALL.iter().copied().filter(move |id| !never.contains(id)))
     }
 
     pub(crate) fn check_ids(ids: &[String]) -> Result<()> {
@@ -75,6 +62,29 @@ impl Error {
     }
 }
 
+impl Options {
+    /// Fails with an obstacle, unless [`allow`](Self::allow) has its id.
+    pub(crate) fn require_allowed(&self, id: &'static str, message: &str) -> Result<()> {
+        if self.allows(id) { Ok(()) } else { Err(Obstacle::new(id, message.to_owned()).into()) }
+    }
+
+    /// Fails before the load of a backup that may lack the rows of a held one, unless that is allowed.
+    pub(crate) fn check_held(&self, backup: &Fetched) -> Result<()> {
+        if backup.held.is_empty() { Ok(()) } else { self.accept_risk(HELD_BACKUP, &backup.held.join("\n")) }
+    }
+
+    /// Like [`require_allowed`](Self::require_allowed), and warns if it is allowed.
+    pub(crate) fn accept_risk(&self, id: &'static str, message: &str) -> Result<()> {
+        self.require_allowed(id, message).map(|()| self.warn(message))
+    }
+}
+
+impl From<Obstacle> for Error {
+    fn from(obstacle: Obstacle) -> Self {
+        Self::refused(obstacle.to_string()).with_obstacles(vec![obstacle])
+    }
+}
+
 /// Returns the refusals of a plan, and the risks that a person must accept.
 pub(super) fn find(plan: &Plan, needs_healthy_cluster: bool) -> Vec<Obstacle> {
     let stops = plan.steps.iter().filter(|step| step.actions.contains(&Action::Stop));
@@ -87,6 +97,7 @@ pub(super) fn find(plan: &Plan, needs_healthy_cluster: bool) -> Vec<Obstacle> {
     }
     for consequence in &plan.consequences {
         let prefix = match consequence.id {
+            id if id.is_loss() => continue, // see `losses`
             id if id.may_lose_data() => "data can be lost or left behind: ",
             ConsequenceKind::NoBackup | ConsequenceKind::GeneratedSecret | ConsequenceKind::LockedOut => "",
             id if is_obstacle(id) && needs_healthy_cluster => "the cluster isn't healthy: ",

@@ -33,8 +33,6 @@ pub struct ApplyOptions {
     pub wait_for_jobs: bool,
     /// Whether to revert the change if changed workloads or later hooks fail. It includes `wait`.
     pub atomic: bool,
-    /// Whether to refuse a change that replaces the release's own chart by the built-in one. Otherwise that is a warning.
-    pub protect_chart: bool,
     question: Callback<Question>,
     pub(crate) first_copy: Option<FirstCopy>,
 }
@@ -76,7 +74,6 @@ impl Default for ApplyOptions {
             wait: false,
             wait_for_jobs: false,
             atomic: false,
-            protect_chart: false,
             question: Callback(Arc::new(|_| true)),
             first_copy: None,
         }

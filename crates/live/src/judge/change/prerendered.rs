@@ -18,16 +18,20 @@ const LATER_EVENTS: [&str; 6] =
 
 /// Refuses a run without manifests after one with them. A shell doesn't stop a pipe whose first command has failed.
 pub(super) fn check_dropped(history: &[Revision], desired: &Desired) -> Option<Obstacle> {
-    if desired.intent.is_rollback() || desired.objects.iter().chain(&desired.hooks).any(Manifest::is_prerendered) {
+    if desired.objects.iter().chain(&desired.hooks).any(Manifest::is_prerendered) {
         return None;
     }
     let mut revisions = history.last().into_iter().chain(applied_revisions(history).next_back());
     let Revision { number, .. } = revisions.find(|revision| !revision.prerendered().is_empty())?;
-    let message = format!(
-        "revision {number} has got the application as manifests, and this run has none, so it would delete the application. \
-         Check that helm template or your other renderer has succeeded, and give its output with -f. To change only the \
-         database, use --reuse-values without an empty -f"
+    let mut message = format!(
+        "revision {number} has got the application as manifests, and this run has none, so it would delete the application"
     );
+    if !desired.intent.is_rollback() {
+        message.push_str(
+            ". Check that helm template or your other renderer has succeeded, and give its output with -f. To change only the \
+             database, use --reuse-application without an empty -f",
+        );
+    }
     Some(Obstacle::new(DROPPED_MANIFESTS, message))
 }
 

@@ -17,6 +17,8 @@ pub struct Recovery {
     pub(crate) action: Action,
     /// The pods whose stored snapshots were found damaged. They are checked again after the repair.
     pub(crate) suspects: Vec<String>,
+    /// The one of its risks that is about a stored snapshot that wasn't checked.
+    pub(crate) unchecked_snapshot: Option<String>,
 }
 
 /// What the disk of a pod has.
@@ -115,5 +117,6 @@ pub(super) fn proposal(seen: &Observation, summary: String, risks: Vec<String>, 
         notes: Vec::new(),
         action,
         suspects: Vec::new(),
+        unchecked_snapshot: None,
     }
 }

@@ -62,9 +62,9 @@ pub(super) fn with_source(diagnosis: &Diagnosis<'_>, source: &str, mut recovery:
         recovery.summary.push_str(&format!("\n{} hands the leadership to {source} first.", leader.name));
     }
     if let Some(Snapshot::OutOfReach(reason)) = diagnosis.copies.get(source).map(|copy| &copy.snapshot) {
-        recovery
-            .risks
-            .push(format!("The new disk may get the stored snapshot of {source}, which wasn't checked: {reason}"));
+        let risk = format!("The new disk may get the stored snapshot of {source}, which wasn't checked: {reason}");
+        recovery.risks.push(risk.clone());
+        recovery.unchecked_snapshot = Some(risk);
     }
     let suspects = diagnosis.copies.pods.iter().filter(|copy| copy.snapshot.damage().is_some());
     Recovery { suspects: suspects.map(|copy| copy.pod.clone()).collect(), ..recovery }

@@ -38,6 +38,7 @@ pub(super) fn migrate(mut stored: StoredRevision, earlier: &[Revision]) -> Revis
     read_description(&mut revision);
     separate_hooks(&mut revision);
     add_api_groups(&mut revision);
+    add_path_prefix(&mut revision);
     if has_open_defaults {
         keep_open_defaults(&mut revision);
     }
@@ -64,6 +65,14 @@ fn keep_open_defaults(revision: &mut Revision) {
         for name in names.iter_mut().filter(|name| name.trim_end_matches(".yaml") == "production") {
             "three-nodes".clone_into(name);
         }
+    }
+}
+
+/// Names the folders of local volumes, if the values have left them to a default.
+fn add_path_prefix(revision: &mut Revision) {
+    let volumes = revision.values.pointer_mut("/storage/localVolumes");
+    if let Some(volumes) = volumes.filter(|it| it.is_object() && it["pathPrefix"].is_null()) {
+        volumes["pathPrefix"] = "/tmp/pv".into();
     }
 }
 

@@ -12,8 +12,14 @@ use crate::observe::content::{BadFile, Content};
 /// rclone encrypts blocks of 64 KiB. This is the size of a file with one block.
 const ONE_BLOCK: u64 = 32 + 16 + (64 << 10);
 
-/// The name of a backup, its file and its content.
-type Fetched = (String, Checked, Content);
+/// A backup that was downloaded and checked.
+pub(crate) struct Fetched {
+    pub(crate) name: String,
+    pub(crate) file: Checked,
+    pub(crate) content: Content,
+    /// If it was chosen as the newest backup: a sentence for each earlier one that is held.
+    pub(crate) held: Vec<String>,
+}
 
 /// Why a backup can't be used.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,13 +39,16 @@ pub(crate) async fn fetch(jobs: &Jobs<'_>, cron_job: &Manifest, wanted: Option<&
         let mut first_error = None;
         while let Some(copy) = copies.pop() {
             let (defect, error) = match fetch_one(jobs, &store, &copy, has_extensions).await {
-                Ok(fetched) => {
-                    for ScheduledCopy { name, .. } in copies.iter().filter(|older| older.is_held) {
-                        let (loss, newer) = (held::message(name), &copy.name);
-                        jobs.options
-                            .warn(&format!("{loss}. {newer} may lack its rows. To get them, use --from-copy {name}"));
-                    }
-                    return Ok(fetched);
+                Ok((file, content)) => {
+                    let describe = |ScheduledCopy { name, .. }: &ScheduledCopy| {
+                        format!(
+                            "{}. {} may lack its rows. To get them, use --from-copy {name}",
+                            held::message(name),
+                            copy.name
+                        )
+                    };
+                    let held = copies.iter().filter(|older| older.is_held).map(describe).collect();
+                    return Ok(Fetched { name: copy.name, file, content, held });
                 }
                 Err((Defect::Other, error)) => return Err(error),
                 Err(failure) => failure,
@@ -63,7 +72,7 @@ async fn fetch_one(
     store: &Store<'_>,
     copy: &ScheduledCopy,
     has_extensions: bool,
-) -> Result<Fetched, (Defect, Error)> {
+) -> Result<(Checked, Content), (Defect, Error)> {
     let name = &copy.name;
     let path = temporary().map_err(|error| (Defect::Other, error))?.into_temp_path();
     if let Err(error) = store.download(name, &path).await {
@@ -72,7 +81,7 @@ async fn fetch_one(
         return Err((defect, advice.into_iter().fold(error, |error, advice| error.and(&format!("{name} {advice}")))));
     }
     match check(Checked::Temporary(path.into()), name, has_extensions, jobs.options).await {
-        Ok((file, content)) => Ok((name.clone(), file, content)),
+        Ok(checked) => Ok(checked),
         Err(bad @ BadFile::Damaged(_)) => Err((Defect::Damaged, bad.into_error(name))),
         Err(bad) => Err((Defect::Other, bad.into_error(name))),
     }

@@ -143,11 +143,17 @@ fn read_settings(source: Source<'_>, env: &ClusterEnv<'_>, arguments: &[String])
     if let Some(account) = account {
         draft.set_metadata("serviceAccount", account, source.voters);
     }
-    let mut volumes = source.objects.iter().filter(|it| it.is_kind("PersistentVolume") && it.release().is_some());
-    if let Some(first) = volumes.find(|it| it.name.ends_with('0')) {
+    let mut volumes: Vec<_> =
+        source.objects.iter().filter(|it| it.is_kind("PersistentVolume") && it.release().is_some()).collect();
+    volumes.sort_by_key(|volume| (volume.name.len(), &volume.name));
+    if let Some(first) = volumes.iter().find(|it| it.name.ends_with('0')) {
+        let nodes: Vec<_> = volumes.iter().filter_map(|volume| volume.pinned_node()).collect();
         let prefixes =
             [Some(first.name.as_str()), first.text("/spec/hostPath/path")].map(|text| text?.strip_suffix('0'));
-        draft.set("storage.localVolumes", json!({ "namePrefix": prefixes[0], "pathPrefix": prefixes[1] }));
+        draft.set(
+            "storage.localVolumes",
+            json!({ "namePrefix": prefixes[0], "pathPrefix": prefixes[1], "nodes": nodes }),
+        );
     }
     draft
 }

@@ -37,6 +37,11 @@ impl<'a> PodView<'a> {
         self.volume("auth")
     }
 
+    /// Returns whether rqlited asks for a password.
+    pub fn has_users(self) -> bool {
+        self.rqlite_container().flag("auth").is_some()
+    }
+
     pub fn client_tls_volume(self) -> VolumeView<'a> {
         self.volume("client-tls")
     }

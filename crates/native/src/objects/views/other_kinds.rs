@@ -77,6 +77,11 @@ impl Manifest {
         self.text("/spec/hostPath/path")
     }
 
+    /// Returns the first node that the affinity of a PersistentVolume names.
+    pub(crate) fn pinned_node(&self) -> Option<&str> {
+        self.text("/spec/nodeAffinity/required/nodeSelectorTerms/0/matchExpressions/0/values/0")
+    }
+
     pub(crate) fn has_claim_ref(&self) -> bool {
         !self.spec()["claimRef"].is_null()
     }

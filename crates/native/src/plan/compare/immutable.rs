@@ -35,6 +35,7 @@ pub(super) fn is_refused(
             "Secret" | "ConfigMap" => {
                 old.object["immutable"] == true && is_below(&["data", "binaryData", "stringData", "immutable"])
             }
+            "PersistentVolume" => is_below(&["spec.nodeAffinity"]) && old.pinned_node().is_some(),
             "PersistentVolumeClaim" if path == "spec.resources.requests.storage" => {
                 from.and_then(millis).zip(to.and_then(millis)).is_none_or(|(from, to)| to < from)
             }

@@ -12,15 +12,15 @@ use crate::objects::views::ObjectExt as _;
 use crate::plan::read::Sides;
 use crate::releases::running::scripts_of;
 
-/// A flag of rqlited, what it stands for, and the setting that keeps it.
-const FEATURES: [(&str, &str, &str); 7] = [
-    ("fk", "foreign keys are enforced", "rqlite.foreignKeys"),
-    ("auth", "clients need a user", "auth"),
-    ("http-cert", "clients use TLS", "tls.client"),
-    ("node-cert", "nodes use TLS", "tls.node"),
-    ("extensions-path", "SQLite has extensions", "rqlite.extensions"),
-    ("cdc-config", "changes are sent to another system", "cdc"),
-    ("auto-backup", "backups are uploaded", "backup.automatic"),
+/// A flag of rqlited, what it stands for, the setting that keeps it, and the consequence of its loss.
+const FEATURES: [(&str, &str, &str, ConsequenceKind); 7] = [
+    ("fk", "foreign keys are enforced", "rqlite.foreignKeys", ConsequenceKind::ProtectionRemoved),
+    ("auth", "clients need a user", "auth", ConsequenceKind::UsersRemoved),
+    ("http-cert", "clients use TLS", "tls.client", ConsequenceKind::ClientTlsRemoved),
+    ("node-cert", "nodes use TLS", "tls.node", ConsequenceKind::NodeTlsRemoved),
+    ("extensions-path", "SQLite has extensions", "rqlite.extensions", ConsequenceKind::ProtectionRemoved),
+    ("cdc-config", "changes are sent to another system", "cdc", ConsequenceKind::ProtectionRemoved),
+    ("auto-backup", "backups are uploaded", "backup.automatic", ConsequenceKind::AutomaticBackupsRemoved),
 ];
 
 pub(super) fn concerns<'a>(sides: &'a Sides<'_>) -> Vec<(&'a Manifest, Concern)> {
@@ -44,9 +44,7 @@ pub(super) fn concerns<'a>(sides: &'a Sides<'_>) -> Vec<(&'a Manifest, Concern)>
         replaced.iter().any(|(_, line)| is_on(name, flag_value(&line.flags, name)))
             && !is_on(name, voters.as_set().rqlite_container().flag(name))
     });
-    let concern = |(flag, meaning, setting): &(&str, &str, &str)| {
-        let kind =
-            if *flag == "auto-backup" { ConsequenceKind::FewerBackups } else { ConsequenceKind::ProtectionRemoved };
+    let concern = |&(_, meaning, setting, kind): &(&str, &str, &str, ConsequenceKind)| {
         let message = format!("in the old cluster {meaning}, but not in the new one. To keep that, set {setting}");
         (voters, Concern::new(kind, format!("StatefulSet/{}", voters.name), message, Remedy::None))
     };
@@ -86,7 +84,7 @@ mod tests {
             assert!(text.contains(part), "{part}: {text}");
         }
         let kept = planned("{rqlite: {foreignKeys: true}, auth: {existingSecret: a}}");
-        assert!(kept.consequences.iter().all(|it| it.id != ConsequenceKind::ProtectionRemoved));
+        assert!(kept.consequences.iter().all(|it| !it.id.is_lost_protection()));
     }
 
     #[test]

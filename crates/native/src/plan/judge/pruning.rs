@@ -1,8 +1,5 @@
 //! Judges removed objects as Argo CD, Flux and Helm treat them: they delete what is no longer rendered.
 
-use std::collections::{BTreeSet, HashSet};
-
-use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::internal::plan::{Concern, ConsequenceKind, Fate, Remedy};
 
@@ -31,7 +28,7 @@ const WITHOUT_DATA: &[(&str, &str)] = &[
 /// Returns the concerns, each with the object that it is about.
 pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)> {
     let removed = changes.objects.iter().filter(|it| it.change.change == Fate::Removed);
-    // `rqchart apply` deletes no volume itself, and a rollback must be able to remove an application.
+    // `rqchart apply` deletes no volume itself.
     let is_direct = changes.sides.options.is_direct;
     let mut concerns = Vec::new();
     for changed in removed {
@@ -44,9 +41,6 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
         }
         let concern = concern.or_else(|| pruned_volume(object).filter(|_| !is_direct));
         concerns.extend(concern.map(|concern| (object, concern)));
-    }
-    if !is_direct {
-        concerns.extend(removed_application(changes));
     }
     concerns
 }
@@ -81,41 +75,6 @@ fn pruned_resource(object: &Manifest) -> Option<Concern> {
     let message = format!("{} would delete it, and its controller may then delete data", name_tools(object)?);
     let concern = to_confirm(ConsequenceKind::ResourcePruned, object, message, "it is deleted");
     Some(concern.unless(&[ConsequenceKind::UnrenderedChange]))
-}
-
-/// An application that is left without any lasting workload. If the database goes too, that says more.
-fn removed_application<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)> {
-    let lasting = |side: usize| {
-        let mut workloads = changes.roles[side].filter(|role| role == ObjectRole::Workload);
-        workloads.retain(|it| !matches!(it.known_kind(), "Job" | "Pod"));
-        workloads
-    };
-    let mut seen: BTreeSet<_> = lasting(1).into_iter().map(|it| (it.namespace.as_deref(), it.release())).collect();
-    // Other tools overwrite labels, so a workload that stays speaks for its old release, too.
-    let removed: HashSet<_> = changes
-        .objects
-        .iter()
-        .filter(|it| it.change.change == Fate::Removed)
-        .map(|it| it.manifest.identity(None))
-        .collect();
-    let (mut gone, staying): (Vec<_>, Vec<_>) =
-        lasting(0).into_iter().partition(|it| removed.contains(&it.identity(None)));
-    seen.extend(staying.into_iter().map(|it| (it.namespace.as_deref(), it.release())));
-    gone.retain(|it| seen.insert((it.namespace.as_deref(), it.release())));
-    let concern = |workload: &'a Manifest| {
-        let message = "it is no longer rendered, and neither is any other workload of the application".to_owned();
-        let concern =
-            to_confirm(ConsequenceKind::ApplicationRemoved, workload, message, "the whole application is removed");
-        (
-            workload,
-            concern.unless(&[
-                ConsequenceKind::ClusterRemoved,
-                ConsequenceKind::DataLeftBehind,
-                ConsequenceKind::UnknownCluster,
-            ]),
-        )
-    };
-    gone.into_iter().map(concern).collect()
 }
 
 /// `None` if each tool keeps the object.

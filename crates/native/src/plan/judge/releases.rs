@@ -43,11 +43,7 @@ pub(super) fn split<'a>(changes: Changes<'a>, concerns: Vec<(&'a Manifest, Conce
     let mut releases = Releases { names, positions: HashMap::new(), list: Vec::new() };
     let is_set = |manifest: &&Manifest| manifest.is_kind("StatefulSet");
     for (manifest, set) in new.iter().filter(is_set).zip(&sides.new.state.sets) {
-        let release = releases.find(manifest);
-        release.new.sets.push(set.clone());
-        let millis = manifest.as_set().rqlite_container().limit_millis("memory").filter(|_| set.role != SetRole::Other);
-        let limit = millis.and_then(|millis| u64::try_from(millis / 1000).ok());
-        release.context.memory_limit = release.context.memory_limit.into_iter().chain(limit).min();
+        releases.find(manifest).new.sets.push(set.clone());
     }
     for (manifest, set) in old.iter().filter(is_set).zip(&sides.old.state.sets) {
         let release = releases.find(manifest);

@@ -35,6 +35,11 @@ impl Grant<'_> {
         self.peer.is_null() && self.port.is_null()
     }
 
+    /// Returns whether it opens its port to every peer.
+    pub(crate) fn is_for_everybody(self) -> bool {
+        self.peer.is_null()
+    }
+
     /// Returns whether it opens the HTTP port to everybody.
     pub(crate) fn is_for_all_clients(self) -> bool {
         self.peer.is_null() && self.port() == Some(HTTP_PORT.into())

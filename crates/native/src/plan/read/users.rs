@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rqchart_core::internal::password_key;
 use rqchart_core::internal::topology::BACKUP_USER;
+use rqchart_core::internal::{is_harmful_without_password, password_key};
 use serde_json::Value;
 
 use crate::Manifest;
@@ -11,6 +11,8 @@ use crate::objects::views::text;
 use crate::uploads::file_text;
 
 pub(crate) const USERS: &str = "users.json";
+/// The name of the user whose permissions everybody has.
+pub(crate) const ANONYMOUS: &str = "*";
 
 /// The password and the permissions of each user.
 pub(crate) type Users = BTreeMap<String, (Value, BTreeSet<String>)>;
@@ -23,6 +25,17 @@ pub(crate) fn read_users(secret: &Manifest) -> Option<Users> {
         Some((text(entry, "/username")?.to_owned(), (password.clone(), permissions.collect::<Option<_>>()?)))
     };
     entries.iter().map(user).collect()
+}
+
+pub(crate) fn anonymous_permissions(users: &Users) -> BTreeSet<String> {
+    users.get(ANONYMOUS).map(|(_, permissions)| permissions.clone()).unwrap_or_default()
+}
+
+/// Whether clients can read or change the data without a password.
+pub(crate) fn is_open(users: &Users) -> bool {
+    let is_harmful =
+        |name: String| serde_json::from_value(name.into()).is_ok_and(|it| is_harmful_without_password(&it));
+    anonymous_permissions(users).into_iter().any(is_harmful)
 }
 
 /// Returns whether the key with the password of one of the chart's users agrees with the list of users.

@@ -7,63 +7,50 @@ use rqchart_core::plan::Action;
 
 use crate::act::apply::run::Run;
 use crate::act::clients::Position;
+use crate::act::final_backup::{clients_are_writing, clients_have_written};
 use crate::connect::gate::Reason;
 use crate::connect::release::Release;
-use crate::connect::rqlite::NodeState;
 use crate::error::{Error, Result};
-use crate::judge::outage;
 use crate::observe::backup_file::Source;
 use crate::observe::content::Content;
-use crate::observe::observation::{Phase, SeenPod};
 
 impl Run<'_> {
     pub(super) async fn back_up(&mut self, set: &str, allows_writes: bool) -> Result<()> {
         let release = self.release_of(set).await?;
         let file = self.new_file(&release, "before-apply")?;
-        if !allows_writes {
-            // After a move, the clients that a person hasn't stopped would go on writing to the old cluster.
-            let is_move = self.load_target().is_none_or(|target| target != set);
-            if !(if is_move { release.becomes_quiet().await? } else { release.keep_clients_away().await? }) {
-                return Err(clients_are_writing());
-            }
-            if is_move && self.journal.loads_backup() {
-                release.close_services().await?;
-            }
-            let current = self.cluster.options.retry(|| async {
-                let current = release.observe().await?;
-                current.leader().map(|(leader, state)| (Position::new(leader, state), state.clone()))
-            });
-            let (position, state) = current.await?;
-            check_no_transaction(&release, &state)?;
-            self.journal.backup_index = Some(position.last_index);
-            self.backed_up = Some((release.clone(), position));
-        }
-        let content = release.back_up(&file).await?;
-        if let Err(error) = self.check_no_writes().await {
-            _ = std::fs::remove_file(&file);
-            return Err(error);
-        }
+        let content = if allows_writes {
+            release.back_up(&file).await?
+        } else {
+            self.back_up_for_load(release, set, &file).await?
+        };
         self.cluster.options.step(&format!("Saved {} rows in {}", content.rows(), file.display()));
         self.journal.backup = Some(file);
         Ok(())
     }
 
-    async fn check_no_writes(&self) -> Result<()> {
-        match &self.backed_up {
-            Some((release, before)) if !before.is_unchanged_in(&release.position().await?) => {
-                Err(clients_are_writing())
-            }
-            _ => Ok(()),
+    async fn back_up_for_load(&mut self, release: Release, set: &str, file: &Path) -> Result<Content> {
+        // After a move, the clients that a person hasn't stopped would go on writing to the old cluster.
+        let is_move = self.load_target().is_none_or(|target| target != set);
+        if !(if is_move { release.becomes_quiet().await? } else { release.keep_clients_away().await? }) {
+            return Err(clients_are_writing());
         }
+        if is_move && self.journal.loads_backup() {
+            release.close_services().await?;
+        }
+        let (content, position) = Box::pin(release.back_up_for_load(file)).await?;
+        self.journal.backup_index = Some(position.last_index);
+        self.backed_up = Some((release, position));
+        Ok(content)
     }
 
     /// Runs before each step that changes the cluster. From the first one after the backup on, the database may be empty.
     pub(in crate::act::apply) async fn leave_backed_up_state(&mut self) -> Result<()> {
+        let Some((release, position)) = self.backed_up.clone() else { return Ok(()) };
         if self.journal.unloaded_backup().is_some() {
             // A person may have taken long for a step between.
-            self.check_no_writes().await?;
+            release.check_no_writes(&position).await?;
         }
-        let Some((release, _)) = self.backed_up.take() else { return Ok(()) };
+        self.backed_up = None;
         if self.closure() == Some(Reason::AwaitingData) && self.load_target() == Some(&release.voters().name) {
             self.cluster.gate(self.release).set_reason(Reason::AwaitingData).await?;
         }
@@ -72,7 +59,7 @@ impl Run<'_> {
 
     pub(super) async fn load(&mut self, set: &str) -> Result<()> {
         let release = self.release_of(set).await?;
-        let restore = release.prepare_restore(Source::File(self.backup()?)).await?;
+        let restore = release.prepare_load(Source::File(self.backup()?)).await?;
         let mut loaded = None;
         if !self.journal.skips_load {
             let last_check = async {
@@ -112,34 +99,22 @@ impl Run<'_> {
     async fn check_no_newer_rows(&mut self, set: &str) -> Result<Option<Position>> {
         // It was checked when it was saved, perhaps with an extension that the release has lost since.
         let backup = Content::read(self.backup()?, "the backup", true).await?;
+        let has_same_log = self.journal.keeps_data || self.load_target().is_some_and(|target| target != set);
+        let index = self.journal.backup_index.filter(|_| has_same_log);
         let newest = self.cluster.options.retry(|| async {
             let Some(release) = self.cluster.release_of(set).await? else { return Ok(None) };
-            let current = release.observe().await?;
-            let is_silent =
-                |pod: &&SeenPod| pod.phase == Phase::Running && pod.unready.is_none() && pod.state.is_none();
-            if let Some(pod) = current.seen.pods.iter().find(is_silent) {
-                return Err(Error::no_answer(&pod.name));
-            }
-            let Some((pod, state)) = current.seen.leader().or(outage::newest(&current.seen)) else { return Ok(None) };
-            check_no_transaction(&release, state)?;
-            // Without a write, the rows can still differ: a pod that applies its log with other settings gets other results.
-            let is_unwritten = self.journal.keeps_data && Some(state.write_index) <= self.journal.backup_index;
-            let (node, file) = (current.node(&pod.name)?, self.new_file(&release, "newer")?);
-            let is_newer = !is_unwritten && release.save_if_newer((node, state), &backup, &file).await?;
-            Ok(Some((Position::new(node, state), is_newer.then_some(file))))
+            let file = self.new_file(&release, "newer")?;
+            Ok(release.compare_with_backup(&backup, index, &file).await?.map(|since| (since, file)))
         });
         match newest.await? {
-            Some((_, Some(file))) => Err(self.refuse_load(set, file)),
-            newest => Ok(newest.map(|(position, _)| position)),
+            Some((since, file)) if since.is_newer => Err(self.refuse_load(set, file)),
+            newest => Ok(newest.map(|(since, _)| since.position)),
         }
     }
 
     /// Returns the error about newer data in a file. The journal decides what the end of the run advises.
     fn refuse_load(&mut self, set: &str, file: PathBuf) -> Error {
-        let error = Error::refused(format!(
-            "clients have written since the backup, so it wasn't loaded. The newer data is in {}",
-            file.display()
-        ));
+        let error = clients_have_written(&file);
         if self.journal.keeps_data {
             self.journal.skips_load = true;
             let rows = self.cluster.commands(self.release).status_rows();
@@ -180,19 +155,4 @@ impl Run<'_> {
     fn backup(&self) -> Result<&Path> {
         self.journal.backup.as_deref().ok_or_else(|| Error::refused("no step has taken a backup"))
     }
-}
-
-fn clients_are_writing() -> Error {
-    Error::refused("clients are writing, and this change would lose their rows. Stop them, and try again")
-}
-
-/// No backup has the writes that have joined an open transaction.
-fn check_no_transaction(release: &Release, state: &NodeState) -> Result<()> {
-    if !state.open_transaction {
-        return Ok(());
-    }
-    Err(Error::refused(format!(
-        "a client's transaction is open, and this change would lose all writes since its BEGIN. This says how to end it: {}",
-        release.commands().status()
-    )))
 }

@@ -33,6 +33,9 @@ impl Cluster {
         for pod in &stranded {
             found.warnings.push(format!("{}. See {}", pod.message, commands.rqchart("status", "")));
         }
+        if let Some(nodes) = &infra.nodes {
+            super::local_volumes::check(change, nodes, &mut found);
+        }
         let restarts = |pod: &Manifest| change.plan.restarts.iter().any(|it| it.pod == pod.name);
         let staying: Vec<_> = change.found.pods.iter().filter(|pod| !restarts(pod)).collect();
         let state = rqchart::internal::plan::state(&change.desired.objects);

@@ -123,7 +123,6 @@ fn condition_permissions(condition: &Condition) -> Option<Vec<ResourceAttributes
         | Condition::RolledOut { .. }
         | Condition::Stable { .. }
         | Condition::WorkloadsReady { .. }
-        | Condition::BackupFits { .. }
         | Condition::NoNewerRows { .. }
         | Condition::DataFits { .. } => Some(Vec::new()),
         _ => None,

@@ -55,6 +55,14 @@ fn only_a_revision_from_before_the_safe_defaults_gets_more_values() {
 }
 
 #[test]
+fn local_volumes_keep_their_folders() {
+    for (volumes, expected) in [(json!({}), "/tmp/pv"), (json!({ "pathPrefix": "/srv/pv" }), "/srv/pv")] {
+        let revision = read_edited(|it| it["values"]["storage"] = json!({ "localVolumes": volumes }));
+        assert_eq!(revision.values["storage"]["localVolumes"]["pathPrefix"], expected);
+    }
+}
+
+#[test]
 fn each_kind_of_run_is_read_by_its_keys() {
     for (keys, kind) in [
         ("", RunKind::Change),

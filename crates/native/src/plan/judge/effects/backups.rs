@@ -3,7 +3,7 @@
 pub(super) mod store;
 
 use rqchart_core::internal::{DAY, longest_gap};
-use rqchart_core::plan::ConsequenceKind::FewerBackups;
+use rqchart_core::plan::ConsequenceKind::{AutomaticBackupsRemoved, FewerBackups, ScheduledBackupsRemoved};
 use serde_json::Value;
 
 use super::sets::helper;
@@ -19,7 +19,11 @@ fn fewer(message: impl Into<String>) -> Effect {
 
 /// Uploads that begin need credentials and a bucket, which the plan can't see.
 pub(super) fn uploads_end(field: &Field<'_>) -> Effect {
-    if field.new.is_none() { fewer("automatic backups end") } else { Effect::Unknown }
+    if field.new.is_none() {
+        Effect::Loss(AutomaticBackupsRemoved, "automatic backups end".to_owned())
+    } else {
+        Effect::Unknown
+    }
 }
 
 /// The file and the credentials of an upload or a restore may go together with their flag.
@@ -68,7 +72,11 @@ pub(super) fn binder(field: &Field<'_>) -> Effect {
 }
 
 pub(super) fn job_ends(field: &Field<'_>) -> Effect {
-    if backup_container(field.manifest).is_some() { fewer("scheduled backups end") } else { Effect::Unknown }
+    if backup_container(field.manifest).is_some() {
+        Effect::Loss(ScheduledBackupsRemoved, "scheduled backups end".to_owned())
+    } else {
+        Effect::Unknown
+    }
 }
 
 pub(super) fn suspended(field: &Field<'_>) -> Effect {

@@ -2,16 +2,13 @@
 
 use rqchart_core::internal::POD_USERS;
 use rqchart_core::internal::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, checksum};
-use rqchart_core::plan::ConsequenceKind::{PasswordChange, StillUsed, WritePause};
+use rqchart_core::plan::ConsequenceKind::{PasswordChange, StillUsed, UsersRemoved, WritePause};
 
 use super::{Effect, Field, harmless_if, rule, unprotected};
 use crate::objects::views::{ObjectExt as _, PodView};
 use crate::plan::read::exporter;
-use crate::plan::read::users::{USERS, Users, has_password_of, read_users};
+use crate::plan::read::users::{ANONYMOUS, USERS, anonymous_permissions, has_password_of, is_open, read_users};
 use crate::uploads::file_text;
-
-/// The name of the user whose permissions everybody has.
-const ANONYMOUS: &str = "*";
 
 /// A new object is harmless if no pod has used one of that name. Otherwise it replaces something that the plan can't see.
 pub(super) fn added(field: &Field<'_>) -> Effect {
@@ -64,9 +61,10 @@ pub(super) fn users(field: &Field<'_>) -> Effect {
     let Some((old, new)) = field.old_manifest().and_then(read_users).zip(read_users(field.manifest)) else {
         return Effect::Unknown;
     };
-    let anonymous =
-        |users: &Users| users.get(ANONYMOUS).map(|(_, permissions)| permissions.clone()).unwrap_or_default();
-    if !anonymous(&new).is_subset(&anonymous(&old)) {
+    if is_open(&new) && !is_open(&old) {
+        return Effect::Loss(UsersRemoved, "clients may read or change the data without a password".to_owned());
+    }
+    if !anonymous_permissions(&new).is_subset(&anonymous_permissions(&old)) {
         return unprotected("more is allowed without a password");
     }
     let has_own_key = |name: &str| POD_USERS.contains(&name) && has_password_of(field.manifest, name);

@@ -6,13 +6,13 @@ use rqchart_core::internal::rqlited::{Flag, is_true};
 use rqchart_core::internal::rules::is_reserved_argument;
 use rqchart_core::internal::topology::{MEMBER_USER, flag_name};
 use rqchart_core::plan::ConsequenceKind::{
-    AuthChange, ClientTlsChange, MutualNodeTls, NodeTlsChange, RowsDiverge, UnsupportedChange,
+    ClientTlsChange, ClientTlsRemoved, MutualNodeTls, NodeTlsChange, NodeTlsRemoved, RowsDiverge, UnsupportedChange,
 };
 use rqchart_core::settings::Duration;
 use serde_json::Value;
 
-use super::{Effect, Field, harmless_if, rule, unprotected};
-use crate::objects::views::items;
+use super::{Effect, Field, harmless_if, rule};
+use crate::objects::views::{ObjectExt as _, items};
 use crate::plan::compare::fields::Difference;
 
 const SECOND: u64 = 1000;
@@ -95,23 +95,20 @@ pub(super) fn enough_grace(field: &Field<'_>) -> Effect {
     harmless_if(new.is_none_or(|new| millis(new).is_some_and(|new| new >= enough)))
 }
 
-pub(super) fn users(field: &Field<'_>) -> Effect {
-    if field.new.is_none() { unprotected("the database no longer has users") } else { rule![AuthChange] }
-}
-
 pub(super) fn tls(field: &Field<'_>) -> Effect {
     let is_client = field.key.starts_with("-http");
-    let peers = if is_client { "clients" } else { "other nodes" };
-    let is_on =
-        |value: Option<&str>| value.is_some_and(|it| !it.is_empty() && (!field.key.ends_with("client") || is_true(it)));
-    match values(field).map(is_on) {
-        [true, false] if field.key.ends_with("cert") => {
-            unprotected(format!("connections of {peers} no longer use TLS"))
+    let (loss, peers) = if is_client { (ClientTlsRemoved, "clients") } else { (NodeTlsRemoved, "other nodes") };
+    let still_checks = || {
+        let flag = if is_client { "http-verify-client" } else { "node-verify-client" };
+        field.manifest.as_set().rqlite_container().flag(flag).is_some_and(is_true)
+    };
+    match values(field).map(|value| value.is_some_and(|it| !it.is_empty())) {
+        [true, false] if field.key.ends_with("common-name") && still_checks() => {
+            Effect::Loss(loss, format!("the names in the certificates of {peers} are no longer checked"))
         }
-        [true, false] => unprotected(format!("the certificates of {peers} are no longer checked with {}", field.key)),
-        _ if is_client => rule![ClientTlsChange],
-        _ if field.key == "-node-verify-client" => rule![NodeTlsChange, MutualNodeTls],
-        _ => rule![NodeTlsChange],
+        _ if is_client => rule![ClientTlsChange, ClientTlsRemoved],
+        _ if field.key == "-node-verify-client" => rule![NodeTlsChange, NodeTlsRemoved, MutualNodeTls],
+        _ => rule![NodeTlsChange, NodeTlsRemoved],
     }
 }
 

@@ -5,7 +5,7 @@ use rqchart_core::internal::plan::Hazard;
 use rqchart_core::internal::topology::{HTTP_PORT, RAFT_PORT};
 use rqchart_core::plan::ConsequenceKind::{
     AuthChange, ClientTlsChange, DigestUnchanged, Downgrade, ImmutableField, MajorUpgrade, StricterPlacement,
-    UnknownVersion, UpgradeSkips, UserChange, VersionChange,
+    UnknownVersion, UpgradeSkips, UserChange, UsersRemoved, VersionChange,
 };
 use serde_json::{Value, json};
 
@@ -88,7 +88,7 @@ pub(super) fn chart_probe(field: &Field<'_>) -> Effect {
     if only_waits_longer || old.pace() != new.pace() || new.timeout_seconds() < Some(needed) {
         return Effect::Parts;
     }
-    rule![AuthChange, ClientTlsChange, ImmutableField]
+    rule![AuthChange, UsersRemoved, ClientTlsChange, ImmutableField]
 }
 
 /// The chart's pause before rqlited stops, in which Services stop sending requests to the pod.

@@ -2,7 +2,9 @@
 
 use rqchart_core::internal::password_key;
 use rqchart_core::internal::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
-use rqchart_core::plan::ConsequenceKind::{AuthChange, CaChange, ClientTlsChange, NodeTlsChange, ProtectionRemoved};
+use rqchart_core::plan::ConsequenceKind::{
+    AuthChange, CaChange, ClientTlsChange, NodeTlsChange, NodeTlsRemoved, ProtectionRemoved, UsersRemoved,
+};
 use serde_json::{Value, json};
 
 use super::{Effect, Field, rule, unprotected};
@@ -12,7 +14,7 @@ use crate::objects::views::{ObjectExt as _, VolumeView};
 
 pub(super) fn users(field: &Field<'_>) -> Effect {
     let Some((old, new)) = other_secrets(field) else {
-        return if keeps_passwords_of_helper(field) { Effect::Harmless } else { rule![AuthChange] };
+        return if keeps_passwords_of_helper(field) { Effect::Harmless } else { rule![AuthChange, UsersRemoved] };
     };
     let message = format!(
         "the users come from {new} instead of {old}. Clients can't log in any more, unless it has the same users and passwords"
@@ -42,7 +44,7 @@ pub(super) fn certificates(field: &Field<'_>) -> Effect {
     let peers = if is_client { "clients" } else { "other nodes" };
     match other_secrets(field) {
         None if is_client => rule![ClientTlsChange, CaChange],
-        None => rule![NodeTlsChange, CaChange],
+        None => rule![NodeTlsChange, NodeTlsRemoved, CaChange],
         Some(_) if follows_voters(field) => Effect::Harmless,
         Some((old, new)) => unprotected(format!(
             "the certificates for {peers} come from {new} instead of {old}. With another CA, {peers} no longer trust the pods"

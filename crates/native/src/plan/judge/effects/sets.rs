@@ -1,6 +1,7 @@
 //! Judges StatefulSets, and the objects that scale and protect them.
 
 use rqchart_core::internal::quorum::tolerated_losses;
+use rqchart_core::plan::ConsequenceKind;
 use rqchart_core::plan::ConsequenceKind::{
     BecomesEphemeral, DataLost, DisksStartEmpty, JoinWithChange, MembersStay, RetentionDeletes, RetentionKeeps,
     ScaleIn, ScaleInLosesQuorum, ScaleInWithRestart, ScaleOut, UnsupportedChange, WritePause,
@@ -121,4 +122,13 @@ pub(super) fn new_volume(field: &Field<'_>) -> Effect {
     let is_taken = field.scope.is_claim_of_nodes(manifest.namespace.as_deref(), &manifest.name)
         || manifest.host_path().is_some_and(|path| field.scope.host_paths.contains(path));
     harmless_if(!is_taken && !manifest.has_claim_ref() && field.scope.old.users(manifest).is_empty())
+}
+
+/// Kubernetes lets a PersistentVolume get a node only once.
+pub(super) fn pinned_volume(field: &Field<'_>) -> Effect {
+    if field.old.is_some() {
+        return rule![ConsequenceKind::VolumeReplaced];
+    }
+    let message = "it is pinned to a node. Unless its pod runs on that node now, the pod will get an empty folder";
+    Effect::Loss(ConsequenceKind::StricterPlacement, message.to_owned())
 }

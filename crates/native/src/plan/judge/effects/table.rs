@@ -2,9 +2,9 @@
 
 use rqchart_core::plan::ConsequenceKind::{
     AuthChange, BecomesEphemeral, CaChange, ClientTlsChange, ContentsDeleted, DataLost, DisksStartEmpty,
-    ExtensionAdded, ImmutableField, JoinWithChange, NodeTlsChange, ObjectReplaced, PortChange, ReadersGone,
-    RowsDiverge, SelectorChange, ServiceGone, StillUsed, UnrenderedChange, UnsupportedChange, VolumeAttributes,
-    VolumeChange, VolumeExpansion, VolumeLeft, VolumeReplaced,
+    ExtensionAdded, ImmutableField, JoinWithChange, NodeTlsChange, NodeTlsRemoved, ObjectReplaced, PortChange,
+    ReadersGone, RowsDiverge, SelectorChange, ServiceGone, StillUsed, UnrenderedChange, UnsupportedChange,
+    UsersRemoved, VolumeAttributes, VolumeChange, VolumeExpansion, VolumeLeft, VolumeReplaced,
 };
 
 use super::{
@@ -118,8 +118,8 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("*", "rqlited startupProbe|livenessProbe|readinessProbe", By(pods::chart_probe)),
     ("*", "rqlited|container startupProbe|livenessProbe|readinessProbe failureThreshold|timeoutSeconds", By(pods::grows)),
     ("*", "rqlited|container volumeMounts|ports (order)", HARMLESS),
-    ("*", "rqlited|container volumeMounts [/etc/rqlite-auth*", Always(rule![AuthChange])),
-    ("*", "rqlited|container volumeMounts [/etc/rqlite-tls/node]", Always(rule![NodeTlsChange])),
+    ("*", "rqlited|container volumeMounts [/etc/rqlite-auth*", Always(rule![AuthChange, UsersRemoved])),
+    ("*", "rqlited|container volumeMounts [/etc/rqlite-tls/node]", Always(rule![NodeTlsChange, NodeTlsRemoved])),
     ("*", "rqlited|container volumeMounts [/etc/rqlite-tls/client]", Always(rule![ClientTlsChange])),
     ("*", "rqlited volumeMounts [/etc/rqlite-extensions/*", Always(rule![ExtensionAdded, RowsDiverge])),
     ("*", "rqlited volumeMounts [/etc/rqlite-init]", By(scripts::init_sql)),
@@ -140,12 +140,12 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("*", "rqlited args -raft-reap-node-timeout|-raft-reap-read-only-node-timeout", By(flags::enough_grace)),
     ("*", "rqlited args -auto-vacuum-int|-auto-restore|-cpu-profile|-mem-profile|-trace-profile", By(flags::removed)),
     ("*", "rqlited args -auto-backup", By(backups::uploads_end)),
-    ("*", "rqlited args -auth", By(flags::users)),
-    ("*", "rqlited args -join-as", Always(rule![AuthChange])),
+    ("*", "rqlited args -auth", Always(rule![AuthChange, UsersRemoved])),
+    ("*", "rqlited args -join-as", Always(rule![AuthChange, UsersRemoved])),
     ("*", "rqlited args -http-cert|-http-verify-client|-http-verify-common-name", By(flags::tls)),
     ("*", "rqlited args -node-cert|-node-verify-client|-node-verify-common-name", By(flags::tls)),
     ("*", "rqlited args -http-key|-http-ca-cert", Always(rule![ClientTlsChange])),
-    ("*", "rqlited args -node-key|-node-ca-cert|-node-verify-server-name", Always(rule![NodeTlsChange])),
+    ("*", "rqlited args -node-key|-node-ca-cert|-node-verify-server-name", Always(rule![NodeTlsChange, NodeTlsRemoved])),
     ("*", "rqlited args -fk", By(flags::foreign_keys)),
     ("*", "rqlited args -extensions-path", Always(rule![ExtensionAdded, RowsDiverge])),
     ("*", "rqlited args -cdc-as", By(flags::member_user)),
@@ -164,7 +164,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("Secret", "data|stringData probe-password|member-password|backup-password", By(files::password)),
     (FILES, "data|stringData|binaryData *", AtStart(files::unused_config)),
     ("Certificate", ADDED, Always(rule![NodeTlsChange, ClientTlsChange, CaChange])),
-    ("Certificate", REMOVED, Always(rule![NodeTlsChange, ClientTlsChange, CaChange])),
+    ("Certificate", REMOVED, Always(rule![NodeTlsChange, NodeTlsRemoved, ClientTlsChange, CaChange])),
     ("Certificate", "spec issuerRef", Always(rule![CaChange])),
     ("Certificate", "spec dnsNames|ipAddresses", By(pods::only_adds)),
 
@@ -184,7 +184,8 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("PersistentVolumeClaim|PersistentVolume", ADDED, By(sets::new_volume)),
     ("PersistentVolumeClaim|PersistentVolume", REMOVED, Always(rule![VolumeLeft])),
     ("PersistentVolumeClaim", "spec", By(backups::store::claim)),
-    ("PersistentVolume", "spec", Always(rule![VolumeReplaced])),
+    ("PersistentVolume", "spec nodeAffinity", By(sets::pinned_volume)),
+    ("PersistentVolume", "spec *", Always(rule![VolumeReplaced])),
 
     // Network
     ("Service", ADDED, By(network::new_service)),

@@ -1,12 +1,15 @@
 //! Judges changes of the place that scheduled backups go to. The plan can see neither a bucket nor its keys.
 
-use rqchart_core::plan::ConsequenceKind::{BackupKey, BackupStore, VolumeExpansion, VolumeReplaced};
+use rqchart_core::plan::ConsequenceKind::{
+    BackupEncryptionRemoved, BackupKey, BackupStore, VolumeExpansion, VolumeReplaced,
+};
+use serde_json::Value;
 
 use super::{backup_container, kept};
 use crate::Manifest;
 use crate::objects::views::{ContainerView, PodView, VariableView, VolumeView};
 use crate::plan::compare::amounts::{Amount, only_amount};
-use crate::plan::judge::effects::{Effect, Field, pods, rule, unprotected};
+use crate::plan::judge::effects::{Effect, Field, pods, rule};
 
 const TRY: &str = "Try it afterwards with rqchart backup --job";
 
@@ -54,20 +57,30 @@ pub(in crate::plan::judge::effects) fn bucket(field: &Field<'_>) -> Effect {
 /// The key with which backups are encrypted.
 pub(in crate::plan::judge::effects) fn key(field: &Field<'_>) -> Effect {
     let Some(old) = field.old else { return bucket(field) };
-    let (secret, _) = VariableView(old).secret_key().unwrap_or_default();
-    let earlier = format!("Earlier backups can only be read with the present key, so keep the Secret {secret}");
     match field.new {
-        Some(_) => Effect::Loss(BackupKey, format!("backups are encrypted with another key. {earlier}")),
-        None => unprotected(format!("backups are no longer encrypted. {earlier}")),
+        Some(_) => Effect::Loss(BackupKey, format!("backups are encrypted with another key. {}", keep_key(old))),
+        None => unencrypted(old),
     }
+}
+
+fn unencrypted(key: &Value) -> Effect {
+    Effect::Loss(BackupEncryptionRemoved, format!("backups are no longer encrypted. {}", keep_key(key)))
+}
+
+fn keep_key(variable: &Value) -> String {
+    let (secret, _) = VariableView(variable).secret_key().unwrap_or_default();
+    format!("Earlier backups can only be read with the present key, so keep the Secret {secret}")
+}
+
+fn key_variable(job: &Manifest) -> Option<&Value> {
+    Some(upload_container(job)?.variable("ENCRYPTION_KEY").0).filter(|variable| variable.is_object())
 }
 
 /// Returns the effect of a change in a Secret, if a job encrypts its backups with that entry.
 pub(in crate::plan::judge::effects) fn key_in_secret(field: &Field<'_>) -> Option<Effect> {
     let key = Some((field.manifest.name.as_str(), field.key));
-    let has_key = |container: ContainerView<'_>| container.variable("ENCRYPTION_KEY").secret_key() == key;
     let users = field.scope.old.users(field.manifest);
-    let is_used = users.iter().filter_map(|job| upload_container(job)).any(has_key);
+    let is_used = users.iter().filter_map(|job| key_variable(job)).any(|it| VariableView(it).secret_key() == key);
     let message = "backups are encrypted with another key. Earlier backups can only be read with the present one, so save it first";
     (is_used && field.manifest.is_kind("Secret")).then(|| Effect::Loss(BackupKey, message.to_owned()))
 }
@@ -81,6 +94,12 @@ pub(in crate::plan::judge::effects) fn volume(field: &Field<'_>) -> Effect {
 pub(in crate::plan::judge::effects) fn container(field: &Field<'_>) -> Effect {
     if !moves(field) {
         return Effect::Unknown;
+    }
+    if field.key == "[upload]"
+        && field.new.is_none()
+        && let Some(key) = field.old_manifest().and_then(key_variable)
+    {
+        return unencrypted(key);
     }
     let keep = |job| backup_container(job)?.variable("KEEP").value();
     match kept([field.old_manifest().and_then(keep), keep(field.manifest)]) {
