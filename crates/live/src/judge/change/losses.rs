@@ -6,6 +6,7 @@ use rqchart_core::plan::{Consequence, ConsequenceKind, Plan};
 use serde_json::json;
 
 use super::{Obstacle, Request, chart, prerendered};
+use crate::judge::damage::closes_port;
 use crate::observe::revision::{RevisionStatus, applied_revisions, last_success};
 
 /// Returns an obstacle for each loss that the user hasn't asked for in another way.
@@ -21,7 +22,7 @@ pub(super) fn find(request: &Request<'_>, plan: &Plan) -> Vec<Obstacle> {
     let dropped: Vec<_> = dropped.into_iter().flatten().collect();
     let needs_consent = |consequence: &&Consequence| match consequence.id {
         ConsequenceKind::AutomaticBackupsRemoved => desired.values["backup"]["suspendAutomatic"] != true,
-        ConsequenceKind::NetworkPolicyRemoved => !is_delayed_policy(request, consequence),
+        ConsequenceKind::NetworkPolicyRemoved => !restores_policy(request, consequence),
         // A chart's templates may leave its workloads out for a pause.
         ConsequenceKind::ApplicationRemoved if desired.is_paused() && desired.chart.is_some() => false,
         ConsequenceKind::ApplicationRemoved | ConsequenceKind::ApplicationReplaced => dropped.is_empty(),
@@ -41,8 +42,10 @@ fn undoes_failure(Request { desired, facts, .. }: &Request<'_>) -> bool {
     desired.intent.rollback_to() == Some(working.number) && later.any(|it| it.status != RevisionStatus::Reverted)
 }
 
-/// Whether a consequence only ends the limit to the namespace that the last run has kept until its pods ask for passwords.
-fn is_delayed_policy(Request { facts, .. }: &Request<'_>, consequence: &Consequence) -> bool {
+/// Whether a consequence only gives the NetworkPolicy the rules of the last revision, as `status` advises.
+///
+/// That run may have kept the limit to the namespace until its pods ask for passwords. Or somebody has closed a port since.
+fn restores_policy(Request { facts, .. }: &Request<'_>, consequence: &Consequence) -> bool {
     let is_subject = |it: &&Manifest| consequence.object == Some(it.reference().to_string());
     let Some((new, last)) = facts.planned.iter().find(is_subject).zip(applied_revisions(&facts.history).next_back())
     else {
@@ -51,5 +54,5 @@ fn is_delayed_policy(Request { facts, .. }: &Request<'_>, consequence: &Conseque
     let admits_namespace =
         |live: &Manifest| items(&live.spec()["ingress"][0]["from"]).any(|it| *it == json!({ "podSelector": {} }));
     last.objects().iter().find(is_subject).is_some_and(|stored| stored.spec() == new.spec())
-        && facts.found.find(new).is_some_and(admits_namespace)
+        && facts.found.find(new).is_some_and(|live| admits_namespace(live) || closes_port(live))
 }
