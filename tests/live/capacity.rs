@@ -1,7 +1,7 @@
 //! Compares the model of capacity with rqlited, on volumes that enforce their size.
 
 use rqchart_core::internal::capacity::{Resource, gibibytes};
-use rqchart_tests::advice::line_from;
+use rqchart_tests::advice::{line_from, way_on};
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::workload::checks::require;
 use serde_json::{Value, json};
@@ -20,7 +20,7 @@ fn reinstall(release: &Release, size: &str, more: &str) -> Outcome {
     let class = growing_class().map_err(Failure::new)?;
     release.ok("kubectl delete statefulset rqdb --cascade=foreground; kubectl delete pvc data-rqdb-0")?;
     release.ok("rqchart delete rqdb --yes")?;
-    let settings = format!("formation=parallel,storage.storageClassName={class},storage.size={size}{more}");
+    let settings = format!("auth.openTo=all,formation=parallel,storage.storageClassName={class},storage.size={size}{more}");
     release.expect(&format!("rqchart apply rqdb {PATIENTLY} --set {settings}"), 0, &["may grow to"]).map(drop)
 }
 
@@ -93,6 +93,24 @@ pub fn twice_the_size_needs_larger_volumes(release: &Release) -> Outcome {
 }
 
 /// Another file takes the room after the check, so that both repairs stop half way.
+pub fn recovery_without_room_for_its_trial(release: &Release) -> Outcome {
+    reinstall(release, "400Mi", "")?;
+    let rows = make_backup(release, 1_000_000)?;
+    release.ok("rqchart restore --from big.sqlite --yes")?;
+    release.execute("BEGIN; UPDATE t SET content = 1; COMMIT")?;
+    release.lose_disks(&[1, 2])?;
+    release.ok("kubectl exec rqdb-0 -- fallocate -l 150M /rqlite/file/data/ballast")?;
+    // A crash takes no snapshot, so the write is only in the log.
+    release.ok("kubectl exec rqdb-0 -- killall -ABRT rqlited || :")?;
+    release.ok("kubectl wait pod/rqdb-0 --for=jsonpath='{.status.containerStatuses[0].restartCount}'=1")?;
+    release.wait_for("rqchart status", 1, &["[disks-lost]"])?;
+    let refusal = release.wait_for_output("rqchart recover --yes", 2, &["[log-not-checked]"])?;
+    release.wait_for("rqchart status", 1, &["[disks-lost]"])?;
+    release.expect(way_on(&refusal)?, 0, &["has no room"])?;
+    release.wait_until_healthy()?;
+    release.expect_rows(&[rows])
+}
+
 pub fn volumes_grow_during_a_repair(release: &Release) -> Outcome {
     reinstall(release, "400Mi", "")?;
     let rows = make_backup(release, 40_000_000)?;

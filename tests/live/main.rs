@@ -128,6 +128,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("room-1200", "{replicas: 1}", |it| capacity::survives_with_the_size_that_fits(it, "1200Mi"))),
     ("open", ("room-twice", "{replicas: 1}", capacity::twice_the_size_needs_larger_volumes)),
     ("open", ("room-repair", "{replicas: 1}", capacity::volumes_grow_during_a_repair)),
+    ("open", ("room-trial", "{replicas: 1}", capacity::recovery_without_room_for_its_trial)),
     ("open", ("room-log", "{replicas: 1}", capacity::the_log_is_shortened_in_time)),
     ("secured", ("start-large", "{readers: {replicas: 1}}", capacity::starts_from_a_large_backup)),
     ("secured", ("restore-uploads", "{replicas: 1}", capacity::restores_between_uploads)),
