@@ -20,7 +20,8 @@ fn reinstall(release: &Release, size: &str, more: &str) -> Outcome {
     let class = growing_class().map_err(Failure::new)?;
     release.ok("kubectl delete statefulset rqdb --cascade=foreground; kubectl delete pvc data-rqdb-0")?;
     release.ok("rqchart delete rqdb --yes")?;
-    let settings = format!("auth.openTo=all,formation=parallel,storage.storageClassName={class},storage.size={size}{more}");
+    let settings =
+        format!("auth.openTo=all,formation=parallel,storage.storageClassName={class},storage.size={size}{more}");
     release.expect(&format!("rqchart apply rqdb {PATIENTLY} --set {settings}"), 0, &["may grow to"]).map(drop)
 }
 

@@ -35,7 +35,12 @@ fn a_copied_revision_gives_no_right_to_the_original_on_an_api_server() {
         expect(&server, &format!("apply a -n own-copy --dry-run {NO_PODS} {extra}"), 1, &[refusal]);
         server.kubectl("annotate configmap board -n own-boards rqchart/owner-", "").unwrap();
     }
-    expect(&server, &format!("apply a -n own-copy --dry-run {NO_PODS}"), 0, &["+ StatefulSet/a in own-copy"]);
+    expect(
+        &server,
+        &format!("apply a -n own-copy --dry-run --reset-values {NO_PODS}"),
+        0,
+        &["+ StatefulSet/a in own-copy"],
+    );
     expect(&server, "get values a -n own-copy", 0, &["pool: none"]);
     expect(&server, "delete a -n own-copy --yes", 0, &["own-copy:\n  Secret/rqchart.a.v1\nNothing"]);
     server.kubectl("get statefulset/a service/a-client secret/rqchart.a.v1 -n own-original", "").unwrap();

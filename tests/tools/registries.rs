@@ -306,7 +306,7 @@ fn a_revision_keeps_its_chart_and_knows_its_line() {
     );
     values("");
     rqchart(apply, 1, &["[dropped-chart]", "\n  chart: ", &pinned]);
-    rqchart(&format!("{apply} --dry-run"), 0, &["warning: revision 2 has the chart", &pinned]);
+    rqchart(&format!("{apply} --dry-run"), 1, &["error[dropped-chart]: revision 2 has the chart", &pinned]);
 
     rqchart(&format!("{apply} --chart shop"), 0, &["Chart: shop 1.0.0 → shop 0.1.0", "revision 3"]);
     rqchart(apply, 1, &["\n  chart: \"../shop\"\n"]);
