@@ -20,7 +20,9 @@ pub use crate::plan::stored::{Storable, StoredAction, StoredRef};
 pub use crate::schedule::{DAY, longest_gap};
 pub use crate::schema::chart_key::{CHART_KEY, remove_chart_key, with_chart_key};
 pub use crate::schema::custom::{CUSTOM, CustomSchema};
-pub use crate::topology::access::{POD_USERS, helper_mount, is_harmful_without_password, password_key};
+pub use crate::topology::access::{
+    POD_USERS, helper_mount, is_harmful_without_password, names_harmful_permission, password_key,
+};
 pub use crate::topology::arguments::{flag_value, split_flag};
 pub use crate::topology::generated::{Generated, NODE_SERVER_NAME};
 pub use crate::topology::limits::{LARGE_STACKS, is_on_volume};

@@ -203,6 +203,11 @@ pub impl Manifest {
         self.label(APPLICATION_LABEL)
     }
 
+    /// Returns the release whose application it belongs to, or else the release in its own label.
+    fn owning_release(&self) -> Option<&str> {
+        self.application_of().or(self.release())
+    }
+
     /// Returns whether it is a part of an [`Application`](crate::Application), which another tool has rendered.
     fn is_prerendered(&self) -> bool {
         self.application_of().is_some()

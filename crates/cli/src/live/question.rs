@@ -22,11 +22,7 @@ pub(crate) async fn confirm(yes: bool) -> Result<(), Failure> {
         return Err(Failure::new("nothing was changed, because there is no terminal to ask. Add --yes to go on"));
     }
     let is_confirmed = tokio::task::spawn_blocking(ask).await.unwrap_or(false);
-    if is_confirmed { Ok(()) } else { Err(declined()) }
-}
-
-pub(super) fn declined() -> Failure {
-    Failure::new("nothing was changed, because the answer wasn't yes")
+    if is_confirmed { Ok(()) } else { Err(Failure::new("nothing was changed, because the answer wasn't yes")) }
 }
 
 /// Asks on the terminal, and blocks meanwhile.

@@ -160,6 +160,11 @@ pub const fn is_harmful_without_password(permission: &Permission) -> bool {
     !matches!(permission, Permission::Ready | Permission::Status | Permission::Ui)
 }
 
+/// Like [`is_harmful_without_password`], for a name in a file of users. An unknown name is harmless.
+pub fn names_harmful_permission(name: &str) -> bool {
+    serde_json::from_value(name.into()).is_ok_and(|permission| is_harmful_without_password(&permission))
+}
+
 fn mounts(users_secret: Option<&str>, tls: &Tls, names: &Names) -> Vec<Mount> {
     let users = users_secret.map(|secret| Mount::read_only("auth", USERS_PATH, secret_source(secret)));
     let certificates = tls.sides().map(|side| {

@@ -14,6 +14,7 @@ use crate::connect::commands::Commands;
 use crate::connect::gate::{self, Reason};
 use crate::connect::guard::Guard;
 use crate::connect::kubernetes::of_kind;
+use crate::connect::kubernetes::runs_rqlite;
 use crate::error::{Result, permitted};
 use crate::observe::owner::Owner;
 use crate::observe::scheduled::is_reader;
@@ -41,6 +42,11 @@ pub(crate) struct Inventory {
 }
 
 impl Inventory {
+    /// Returns whether the release has a PVC, or a StatefulSet of rqlite.
+    pub(crate) fn has_database(&self) -> bool {
+        !self.claims.is_empty() || self.objects.iter().any(runs_rqlite)
+    }
+
     pub(crate) fn all(&self) -> Vec<Manifest> {
         [self.objects.as_slice(), &self.pods, &self.claims].concat()
     }

@@ -75,11 +75,10 @@ fn without_hooks(Sources { old, new }: Sources) -> Sources {
 }
 
 /// Whether some manifests are one release, so that its hooks can be told from those of other applications.
-pub(super) fn is_one_release<'a>(objects: &[Manifest], hooks: &'a [Manifest]) -> bool {
+pub(super) fn is_one_release(objects: &[Manifest], hooks: &[Manifest]) -> bool {
     let mut databases: Vec<_> =
         objects.iter().filter(|it| is_database(it)).map(|it| (&it.namespace, it.release())).collect();
     databases.dedup();
     let [(_, release)] = databases[..] else { return false };
-    let owner = |hook: &'a Manifest| hook.application_of().or(hook.release());
-    hooks.iter().all(|hook| hook.is_extra() || owner(hook).is_none_or(|label| Some(label) == release))
+    hooks.iter().all(|hook| hook.is_extra() || hook.owning_release().is_none_or(|label| Some(label) == release))
 }

@@ -75,7 +75,7 @@ impl<'a> Side<'a> {
     /// Returns the voters of an object's release, or else all those of its namespace.
     pub(crate) fn voters_near(&self, object: &Manifest) -> Vec<&'a Manifest> {
         let all = self.roles.values().map(|(voters, _)| *voters).filter(|voters| voters.namespace == object.namespace);
-        let release = object.application_of().or(object.release());
+        let release = object.owning_release();
         let (own, others): (Vec<_>, _) = all.partition(|voters| voters.release() == release);
         if own.is_empty() { others } else { own }
     }

@@ -1,8 +1,7 @@
 //! Refuses a database that would be open by accident, and users who would be locked out.
 
-use rqchart_core::internal::is_harmful_without_password;
+use rqchart_core::internal::names_harmful_permission;
 use rqchart_core::internal::opt_outs::OPEN_TO_ALL;
-use rqchart_core::settings::Permission;
 
 use super::ids::{INCOMPLETE_USER, NO_PASSWORD};
 use super::{Obstacle, Request};
@@ -13,8 +12,7 @@ use crate::observe::revision::RunKind;
 
 /// Refuses a first install without a password, unless the values say that it is open.
 pub(super) fn check_install(Request { desired, facts, .. }: &Request<'_>) -> Option<Obstacle> {
-    let has_existed =
-        !facts.history.is_empty() || !facts.found.claims.is_empty() || facts.found.objects.iter().any(runs_rqlite);
+    let has_existed = !facts.history.is_empty() || facts.found.has_database();
     if has_existed || !desired.values["auth"]["openTo"].is_null() || !facts.planned.iter().any(runs_rqlite) {
         return None;
     }
@@ -36,12 +34,9 @@ pub(super) fn check_install(Request { desired, facts, .. }: &Request<'_>) -> Opt
 
 /// Returns a permission with which everybody can read or change the cluster.
 fn anonymous_permission(users: &UsersFile) -> Option<&str> {
-    let is_harmful = |name: &&String| {
-        serde_json::from_value::<Permission>(name.as_str().into()).is_ok_and(|it| is_harmful_without_password(&it))
-    };
     // As in rqlited, the last entry with a name counts.
     let everybody = users.entries.iter().rfind(|entry| entry.is_everybody())?;
-    everybody.permissions.iter().flatten().find(is_harmful).map(String::as_str)
+    everybody.permissions.iter().flatten().map(String::as_str).find(|name| names_harmful_permission(name))
 }
 
 /// Refuses users with a missing field. A repair or a rollback must not wait for that, so it gets a warning.

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, HashSet};
 
 use rqchart_core::internal::plan::HasKind as _;
-use rqchart_core::internal::plan::{Concern, ConsequenceKind, Fate, Remedy};
+use rqchart_core::internal::plan::{Concern, ConsequenceKind, Fate};
 
+use super::pruning::to_confirm;
 use crate::Manifest;
 use crate::objects::ManifestExt as _;
 use crate::plan::compare::Changes;
@@ -40,14 +41,12 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
 fn by_release(workloads: Vec<&Manifest>) -> BTreeMap<(Option<&str>, Option<&str>), Vec<&Manifest>> {
     let mut releases = BTreeMap::<_, Vec<_>>::new();
     for workload in workloads.into_iter().filter(|it| !matches!(it.known_kind(), "Job" | "Pod")) {
-        let release = workload.application_of().or(workload.release());
-        releases.entry((workload.namespace.as_deref(), release)).or_default().push(workload);
+        releases.entry((workload.namespace.as_deref(), workload.owning_release())).or_default().push(workload);
     }
     releases
 }
 
 fn concern<'a>(kind: ConsequenceKind, workload: &'a Manifest, message: &str) -> (&'a Manifest, Concern) {
-    let name = workload.reference().to_string();
-    let remedy = Remedy::confirm_intent(&name, "all present workloads of the application are removed");
-    (workload, Concern::new(kind, name, message.to_owned(), remedy).unless(WORSE))
+    let effect = "all present workloads of the application are removed";
+    (workload, to_confirm(kind, workload, message.to_owned(), effect).unless(WORSE))
 }

@@ -91,7 +91,7 @@ fn without_question(mut concern: Concern) -> Concern {
     concern
 }
 
-fn to_confirm(kind: ConsequenceKind, object: &Manifest, message: String, effect: &str) -> Concern {
+pub(super) fn to_confirm(kind: ConsequenceKind, object: &Manifest, message: String, effect: &str) -> Concern {
     let name = object.reference().to_string();
     let remedy = Remedy::confirm_intent(&name, effect);
     Concern::new(kind, name, message, remedy)

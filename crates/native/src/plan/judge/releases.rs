@@ -148,7 +148,7 @@ impl<'a> Names<'a> {
     /// An old object has the label of the new one, because other tools overwrite labels.
     fn instance(&self, object: &'a Manifest) -> Instance<'a> {
         let object = self.new.get(&object.identity(None)).copied().unwrap_or(object);
-        (object.namespace.as_deref(), object.application_of().or(object.release()))
+        (object.namespace.as_deref(), object.owning_release())
     }
 
     fn release(&self, object: &'a Manifest) -> ReleaseName<'a> {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rqchart_core::internal::topology::BACKUP_USER;
-use rqchart_core::internal::{is_harmful_without_password, password_key};
+use rqchart_core::internal::{names_harmful_permission, password_key};
 use serde_json::Value;
 
 use crate::Manifest;
@@ -33,9 +33,7 @@ pub(crate) fn anonymous_permissions(users: &Users) -> BTreeSet<String> {
 
 /// Whether clients can read or change the data without a password.
 pub(crate) fn is_open(users: &Users) -> bool {
-    let is_harmful =
-        |name: String| serde_json::from_value(name.into()).is_ok_and(|it| is_harmful_without_password(&it));
-    anonymous_permissions(users).into_iter().any(is_harmful)
+    anonymous_permissions(users).iter().any(|name| names_harmful_permission(name))
 }
 
 /// Returns whether the key with the password of one of the chart's users agrees with the list of users.
