@@ -1,18 +1,21 @@
 #!/bin/sh
 # Liveness probe: fails if the node doesn't answer, is deadlocked, or is no member of a cluster that has a leader.
 # The leader removes members that are away too long, and rqlited joins only at start, so it must restart.
+# With the argument `linger`, one run checks a working node every 8 s, for two minutes.
 . "${0%/*}/env.sh"
+. "${0%/*}/linger.sh"
+[ "${1-}" != linger ] || begin_probe "$last_alive"
 
 # succeed_as_member: for a node that knows a leader, and so has joined.
 succeed_as_member() {
   [ ! -e "$joining" ] || rm -f "$joining"
-  exit 0
+  succeed 120 8 'readyz?timeout=1s'
 }
 
 ask "$here" 'readyz?noleader' >/dev/null || exit 1
 [ ! -d "$waiting" ] || exit 0 # start.sh is still deciding
 ! ask "$here" 'readyz?timeout=1s' >/dev/null || succeed_as_member
-stacks=$(goroutines)
+stacks=$(goroutines "$here" 1)
 if is_deadlocked "$stacks"; then
   echo 'rqlited is deadlocked: raise rqlite.database.maxReadOnlyConnections'
   exit 1

@@ -47,6 +47,15 @@ state() {
   { echo '.backup /dev/fd/2' | shell "$long" probe "$host" -t "${long}s" -P "/status?key=store.$1&" >/dev/null; } 2>&1
 }
 
+# has_lasting_transaction: succeeds if a client's transaction stays open for three seconds.
+has_lasting_transaction() {
+  for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do
+    [ "$(state sqlite3.transaction.rw)" = true ] || return 1
+    sleep 0.25
+  done
+  [ "$(state sqlite3.transaction.rw)" = true ]
+}
+
 # copied: downloads a copy from the leader. A follower would have to forward it, which rqlited limits to 30 s.
 copied() {
   answer="no pod from $base-0.$domain on knows a leader"
@@ -54,7 +63,7 @@ copied() {
   # rqlited refuses a backup during another one, or during a snapshot.
   while state snapshot_cas | grep -q '"duration"'; do sleep 2; done
   index=$(state raft.last_log_index | grep -xE '[0-9]+') || index=0 # in doubt, the last copy is held
-  transaction=$(state sqlite3.transaction.rw) || :
+  has_lasting_transaction && incomplete=yes || incomplete=''
   header=''
   ! fetch_copy || return 0
   case $answer in *'500 Internal Server Error'*) ;; *) return 1 ;; esac
@@ -79,7 +88,7 @@ copies() {
 # The functions for rotate.sh.
 is_listed() { [ -e "$folder/$1" ]; }
 show() { cat "$folder/$1"; }
-mark() { echo "$2" >"$part" && sync && mv "$part" "$folder/$1" && sync; }
+mark() { echo "$2" >"$part.part" && sync && mv "$part.part" "$folder/$1" && sync; }
 remove() { rm -f "$folder/$1"; }
 sizes() { for file in $(copies); do echo "$(stat -c %s "$folder/$file");$file"; done; }
 free_bytes() { stat -f -c '%b %a %S' "$folder" | awk '$1 > 0 { printf "%.0f\n", $2 * $3 }'; }
@@ -122,7 +131,7 @@ number 'coalesce(sum(payload), 0)' "dbstat WHERE name IN (SELECT name FROM sqlit
 checksum=$(md5sum <"$part") || fail 'the copy has no checksum'
 facts="$answer $index md5:${checksum%% *}"
 # If a cluster has lost all data, empty copies must not replace the last good ones.
-if [ "$tables" = 0 ] && [ -n "$(copies)" ]; then
+if [ "$tables" = 0 ] && [ -n "$(copies)" ] && [ -z "$incomplete" ]; then
   fail 'the database has no table, but there are earlier copies'
 fi
 # The restored database must be identical to the copy.
@@ -130,10 +139,12 @@ told 'backup file written' ".backup $try.sqlite" own || fail "the restored copy 
 # shellcheck disable=SC2086 # how many bytes to skip in each file, or nothing
 cmp "$part" "$try.sqlite" $header || fail 'the restored copy is another one'
 
+[ -z "$incomplete" ] || mark_as_incomplete "$name"
 sync
 mv "$part" "$folder/$name"
 sync
 size=$(stat -c %s "$folder/$name")
 echo "backup.sh: $name has $size bytes and $tables tables, and can be restored"
-[ "$transaction" != true ] || echo "backup.sh: warning: a client's transaction is open, so $name lacks all rows since its BEGIN"
+# With a store, upload.sh must still run, and fails the job.
+[ -z "$incomplete" ] || [ -f "$scripts/upload.sh" ] || fail_as_incomplete "$name" "$(copies)"
 rotate "$name" "$facts" ".$NAME.rqchart-record" "$(copies)"

@@ -4,9 +4,8 @@
 # the voters that the values ask for), MAX_VOTERS (those from this ordinal on never vote), SET and HEADLESS (the voters'
 # StatefulSet and headless Service). If there are non-voters, also REPLICAS, or READERS, READER_SET and READER_HEADLESS
 # for the readers. In a recovery, also SURVIVOR (the ordinal whose data is kept) and RECOVERY (its name).
-# QUICK_READINESS is set if the readiness probe may have less time than the chart gives it.
 # Variables with these names in the container's environment are not meant for the scripts.
-unset REPLICAS READERS READER_SET READER_HEADLESS SURVIVOR RECOVERY QUICK_READINESS
+unset REPLICAS READERS READER_SET READER_HEADLESS SURVIVOR RECOVERY
 scripts=${0%/*}
 # shellcheck source=/dev/null
 . "$scripts/cluster.env"
@@ -43,7 +42,9 @@ waiting=/tmp/waiting # exists while start.sh holds back a node without data
 noted=${data%/*}/recovery # the last recovery that this disk took part in
 joining=/tmp/joining # exists while rqlited tries to join
 in_sync=/tmp/in-sync # not empty if the last readiness probe found this node in sync, or only busy
+catching_up=/tmp/catching-up # exists from the start of the container until rqlited has applied its log
 last_probe=/tmp/last-probe # when the last readiness probe found this node in sync, or "lingering"
+last_alive=/tmp/last-alive # the same for the liveness probe
 silent=/tmp/silent # a named pipe that nobody writes to
 cdc_endpoint=/etc/rqlite-cdc-endpoint/endpoint # if it comes from a Secret
 cdc_config=/tmp/cdc.json
@@ -59,9 +60,9 @@ configuration() {
   ask "$1" 'status?key=store.raft.latest_configuration'
 }
 
-# goroutines: prints the stacks of this pod's rqlited.
+# goroutines HOST SECONDS: prints the stacks of that node.
 goroutines() {
-  ask "$here" 'debug/pprof/goroutine?debug=1' 1
+  ask "$1" 'debug/pprof/goroutine?debug=1' "$2"
 }
 
 # is_deadlocked STACKS: for /status, rqlited's txStatus takes a read and the write connection in random order, and keeps
@@ -73,14 +74,24 @@ is_deadlocked() {
     END { exit !stuck || works }'
 }
 
+# listed_leader HOST: prints the leader's ID from the list of nodes. Unlike the status, that doesn't wait for a long write.
+listed_leader() {
+  ask "$1" 'nodes?ver=2&timeout=1s' "${2:-2}" | sed -n 's/.*"id":"\([^"]*\)"[^}]*"leader":true.*/\1/p'
+}
+
+# own_leader: prints the host name of the leader that this node knows, or fails.
+own_leader() {
+  id=$(listed_leader "$here" 5)
+  [ -n "$id" ] && echo "$id.$domain"
+}
+
 # leader: prints the leader's host name, or fails if no possible voter knows it.
 leader() {
   i=0
   while [ "$i" -lt "$MAX_VOTERS" ]; do
     answer=$(ask "$base-$i.$domain" 'status?key=store.leader') || :
     id=${answer#*'"node_id":"'}
-    # A long write blocks the status, but not the list of nodes.
-    [ -n "$answer" ] || id=$(ask "$base-$i.$domain" 'nodes?ver=2&timeout=1s' | sed -n 's/.*"id":"\([^}]*\)"leader":true.*/\1/p')
+    [ -n "$answer" ] || id=$(listed_leader "$base-$i.$domain")
     id=${id%%'"'*}
     case $id in
     "$base"-*)

@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # env.sh, draft.sh and old-upload.sh set the variables
+# shellcheck shell=sh disable=SC2154 # env.sh and draft.sh set the variables
 # Runs the SQL of initSql before a new cluster starts. start.sh sources this file, and calls it in pod 0 only.
 # It runs in a draft, so exactly once, whenever the pod dies. docs/scripts.md explains the steps.
 init_file=$scripts/init.sql
@@ -43,21 +43,14 @@ fill_draft() {
   tell 'backup file written' ".backup $draft/copy" && tell 'booted successfully' ".boot $draft/copy"
 }
 
-# run_init_sql FLAG...: gives this node its first data, unless that would replace an upload that could not be kept. After
-# a failure it prints why, and tries again when the SQL has changed, or after a minute.
+# run_init_sql FLAG...: gives this node its first data. After a failure it prints why, and tries again when the SQL has
+# changed, or after a minute.
 run_init_sql() {
   attempt="$(cksum "$init_file" 2>/dev/null || :) $(date +%H%M)"
   [ "$attempt" != "$tried" ] || return 1
   tried=$attempt
   rm -rf "$draft"
   mkdir "$draft" || return 1
-  # rqlited uploads the first rows at once, but an empty database only after a write.
-  if [ "$old_upload" = unkept ]; then
-    echo 'init.sh: warning: initSql was skipped and the database is empty, because backup.automatic has an upload that its rows' \
-      'would replace. Restore that upload before a client writes. To run the SQL, install again with another path for uploads'
-    rm -rf "$draft"
-    return 0
-  fi
   if [ ! -f "$init_file" ]; then
     echo 'init.sh: failed: the ConfigMap or Secret of initSql is missing, or lacks the key'
     return 1

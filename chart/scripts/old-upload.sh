@@ -1,8 +1,9 @@
 # shellcheck shell=sh disable=SC2154,SC2034 # env.sh, draft.sh and start.sh share the variables
-# Stores the upload of backup.automatic under another name, before a cluster that didn't start from it overwrites it.
+# Stores the upload of backup.automatic under another name, before a cluster that may lack its rows overwrites it.
 # The name has a checksum of the content. So the pod may die at any time, and a later loss replaces nothing.
 upload_note=${data%/*}/old-upload # for `rqchart status`: the result, the object, the settings, and the ending or the cause
-old_upload='' # the result: none, kept, unkept, or unread if it is unknown whether there is one
+old_upload='' # the result: none, kept, restored, or held if it couldn't be read or kept
+keeper=start.sh # the name in the log, which tells `rqchart status` whether the start waits for this
 
 # strip_line_breaks: rqlited puts the keys of backup stores into JSON, which may not contain a line break. Secrets often
 # end with one.
@@ -118,31 +119,37 @@ copy_upload() {
   [ -n "$uploaded" ]
 }
 
-# try_to_keep FLAG...: writes the note, and logs it.
+# overwrites_upload: succeeds if each upload has the same name.
+overwrites_upload() {
+  [ -n "$uploads" ] && ! grep -q '"timestamp": *true' "$uploads"
+}
+
+# try_to_keep NOTE FLAG...: writes the note, and logs it.
 try_to_keep() {
+  note=$1
+  shift
   export TMPDIR="$draft"
   name=$(upload_name) reason=''
   rm -rf "$draft"
   if ! mkdir "$draft" || ! find_upload; then
-    result=unread detail=${reason:-the volume is not writable}
-    echo "start.sh: warning: $name cannot be read. If it exists, this cluster will overwrite it: $detail"
+    result=held detail="it cannot be read: ${reason:-the volume is not writable}"
   elif [ "$found" = no ]; then
     result=none
-  elif echo "start.sh: keeping $name, which this cluster did not start from" && copy_upload "$@"; then
+  elif echo "$keeper: keeping $name, which may have rows that this cluster lacks" && copy_upload "$@"; then
     result=kept detail=$ending
-    echo "start.sh: warning: $name may have rows that this cluster lacks, and was kept as $name$ending. rqchart status says how to load it"
+    echo "$keeper: $name was kept as $name$ending"
   else
-    result=unkept detail=${reason:-the volume has no room for it, or rqlited cannot load it}
-    echo "start.sh: warning: $name cannot be kept, and this cluster will overwrite it: $detail"
+    result=held detail="it cannot be copied: ${reason:-the volume has no room for it, or rqlited cannot load it}"
   fi
+  [ "$result" != held ] || echo "$keeper: warning: uploads are held back until $name is kept, and $detail"
   rm -rf "$draft"
-  printf '%s\n' "$result" "$name" "$uploads" "${detail-}" >"$upload_note"
-  sync
+  printf '%s\n' "$result" "$name" "$uploads" "${detail-}" >"$note" && sync "$note"
 }
 
-# keep_old_upload FLAG...: sets old_upload. It tries once in a container, and never keeps the cluster from starting.
+# keep_old_upload FLAG...: sets old_upload, before a new cluster starts. It tries once, and hold-uploads.sh goes on after a failure.
 keep_old_upload() {
-  [ -n "$uploads" ] && [ -z "$old_upload" ] && ! grep -q '"timestamp": *true' "$uploads" || return 0
-  try_to_keep "$@" & # in the background, so that SIGTERM needn't wait for it
-  wait "$!" && read -r old_upload <"$upload_note" || old_upload=unread
+  overwrites_upload && [ -z "$old_upload" ] || return 0
+  try_to_keep "$upload_note" "$@" & # in the background, so that SIGTERM needn't wait for it
+  wait "$!" && read -r old_upload <"$upload_note" || old_upload=held
+  [ "$old_upload" != kept ] || echo 'start.sh: warning: this cluster did not start from that upload. rqchart status says how to load it'
 }

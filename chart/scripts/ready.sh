@@ -1,9 +1,12 @@
 #!/bin/sh
-# Readiness probe: succeeds if there is a leader and this node has everything that it committed.
+# Readiness probe: succeeds if there is a leader and this node has everything that it committed. After a start, the node
+# must also have applied its log.
 # With `formation: ordered`, the next pod starts only when this one is Ready. So this also succeeds without a leader while
 # later pods are missing that are needed to elect one.
-# `ready.sh synced` checks only the first rule, `ready.sh answers` only whether the node answers.
+# Arguments: `linger` repeats the check every 2 s, for 20 s. `synced` leaves out the rule for the ordered formation. `answers`
+# checks only whether the node answers, and `answers caught-up` then waits until it has applied its log.
 . "${0%/*}/env.sh"
+. "${0%/*}/linger.sh"
 
 answers() {
   ask "$here" 'readyz?noleader' >/dev/null
@@ -22,47 +25,39 @@ synced() {
 is_busy() {
   case $(ask "$here" 'nodes?ver=2&timeout=500ms' 1) in *'"leader":true'*) ;; *) return 1 ;; esac
   read_clock && asked=$centiseconds && ! ask "$here" 'readyz?timeout=5s' 1 >/dev/null &&
-    read_clock && [ "$((centiseconds - asked))" -ge 95 ] && ! is_deadlocked "$(goroutines)"
+    read_clock && [ "$((centiseconds - asked))" -ge 95 ] && ! is_deadlocked "$(goroutines "$here" 1)"
 }
 
-# read_clock: sets now to the seconds since the machine has started, and centiseconds.
-read_clock() {
-  read -r now _ </proc/uptime && centiseconds=${now%.*}${now#*.} now=${now%.*}
-}
-
-# linger: checks every 2 s, for 20 s or until a check fails. The kubelet starts no other probe meanwhile, and starting one
-# costs ten times as much as a check. This never reports a failure: the next probe follows at once, and decides.
-linger() {
-  echo lingering >"$last_probe"
-  end=$((now + 20))
-  while read_clock && [ "$now" -lt "$end" ]; do
-    doze 2
-    ask "$here" 'readyz?sync&timeout=1s' 1 >/dev/null && continue
-    true >"$last_probe"
-    doze 1 # on average, the next two probes then fail when they would have without lingering
-    return
+# await_catch_up: for the startup probe, because the kubelet's own readiness probe can't tell. It fails after two minutes, and
+# the next run goes on. No liveness probe runs before it has succeeded, so it also succeeds if the node needs a restart.
+await_catch_up() {
+  read_clock
+  end=$((now + 120)) failures=0
+  while [ "$failures" -lt 3 ]; do
+    for _ in 1 2 3 4 5; do
+      [ -e "$catching_up" ] || return 0
+      doze 1
+    done
+    if sh "$scripts/alive.sh"; then
+      failures=0
+      read_clock
+      [ "$now" -lt "$end" ] || { echo 'rqlited knows no leader, or still applies its log' && return 1; }
+    else
+      failures=$((failures + 1))
+    fi
   done
-  echo "$now" >"$last_probe"
 }
 
-# succeed: lingers only if the probe before has just succeeded, so that no pod becomes Ready later. If that probe didn't
-# come back from lingering, its time limit may be too short, and no other lingers.
-succeed() {
-  if [ -z "${QUICK_READINESS-}" ] && [ "$last" != lingering ] && [ -n "$now" ]; then
-    if [ -n "$last" ] && [ "$((now - last))" -le 3 ]; then linger; else echo "$now" >"$last_probe"; fi
-  fi 2>/dev/null
-  exit 0
-}
-
-case ${1-} in
+case $* in
 answers) answers && exit 0 || exit 1 ;;
-synced) synced && exit 0 || exit 1 ;;
+'answers caught-up') answers && await_catch_up && exit 0 || exit 1 ;;
+synced) synced && [ ! -e "$catching_up" ] && exit 0 || exit 1 ;;
+linger) begin_probe "$last_probe" ;;
 esac
-last='' now=''
-read_clock 2>/dev/null
-[ ! -e "$last_probe" ] || read -r last <"$last_probe"
-[ -z "$last" ] || [ "$last" = lingering ] || true >"$last_probe"
-synced && succeed
+if synced; then
+  [ ! -e "$catching_up" ] || exit 1
+  succeed 20 2 'readyz?sync&timeout=1s'
+fi
 answers || exit 1
 
 # voters MEMBERS: prints the ordinals of the voters, each followed by a comma.

@@ -4,6 +4,19 @@
 # `is_listed NAME`, `show NAME`, `mark NAME TEXT`, `remove NAME`, `sizes`, which prints SIZE;NAME for each, and `free_bytes`,
 # which prints nothing if the store doesn't say. JOB is the name of the Job. It isn't set while the schedule is suspended.
 
+mark_as_incomplete() {
+  mark "$1.rqchart-incomplete" "A client's transaction was open, so this copy lacks all rows since its BEGIN." ||
+    fail "$1 cannot be marked as incomplete"
+}
+
+# fail_as_incomplete NEW COPIES: fails the job without rotating. A transaction can stay open for days, so NEW replaces the
+# copy before it if that is incomplete, too.
+fail_as_incomplete() {
+  before=$(echo "$2" | grep -vxF "$1" | sort | tail -n 1)
+  if is_listed "$before.rqchart-incomplete" && remove "$before"; then remove "$before.rqchart-incomplete" || :; fi
+  fail "a client's transaction is open, so $1 lacks acknowledged rows. It is kept, but doesn't count as the latest backup"
+}
+
 # before_loss FACTS: reads the facts of earlier copies, and prints the name and the bytes of the newest one whose data is lost.
 # Facts are: name, bytes of all rows, last index of the Raft log, checksum.
 before_loss() {
@@ -54,7 +67,9 @@ delete_old() {
     case "$held " in *" $1 "*) ;; *)
       if [ $# -gt "$KEEP" ] && [ $# -gt 1 ] && may_delete "$1"; then
         remove "$1" || fail "$new is safe, but $1 cannot be deleted: allow the job to delete files there"
-        for file in "$1.rqchart-part" "$1.rqchart-whole" "$1.rqchart-free"; do ! is_listed "$file" || remove "$file" || :; done
+        for file in "$1.rqchart-part" "$1.rqchart-whole" "$1.rqchart-free" "$1.rqchart-incomplete"; do
+          ! is_listed "$file" || remove "$file" || :
+        done
         echo "${0##*/}: removed $1"
       else
         due="$due $1"

@@ -17,10 +17,20 @@ wait_for_space() {
   trap - TERM INT
 }
 
+# await_writes: waits a second, and up to nine more while rqlited writes nothing, because each look at the volume starts a process.
+await_writes() {
+  true 2>/dev/null >/tmp/space-checked || :
+  for _ in 1 2 3 4 5 6 7 8 9 10; do
+    doze 1
+    # shellcheck disable=SC3013 # busybox's shell has -nt. Times can be whole seconds, so an equal time counts as a write
+    [ /tmp/space-checked -nt "$data/raft.db" ] && [ /tmp/space-checked -nt "$data/db.sqlite-wal" ] || return 0
+  done
+}
+
 # watch_space: ends rqlited when the volume is full. At its next start it makes all writes since its last snapshot again.
 # After SIGTERM it would take a snapshot, and process 1 gets no SIGKILL from inside its container.
 watch_space() {
-  until full; do doze 1; done
+  until full; do await_writes; done
   echo 'start.sh: the volume is full: ending rqlited'
   kill -ABRT "$$"
 }

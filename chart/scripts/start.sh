@@ -4,11 +4,13 @@
 # shellcheck disable=SC2153 # SEEDS, a number from cluster.env, is not a misspelling of seeds
 set -eu
 . "${0%/*}/env.sh"
+. "${0%/*}/catch-up.sh"
 . "${0%/*}/snapshots.sh"
 . "${0%/*}/space.sh"
 . "${0%/*}/draft.sh"
 . "${0%/*}/restore.sh"
 . "${0%/*}/old-upload.sh"
+. "${0%/*}/hold-uploads.sh"
 . "${0%/*}/owner.sh"
 . "${0%/*}/users.sh"
 # shellcheck source=init.sh
@@ -233,6 +235,7 @@ prepare_new_cluster() {
       exit 1
     fi
     [ -s "$data/raft.db" ] || keep_old_upload "$@" # after restore.continueOnFailure
+    old_upload=${old_upload:-restored}
   elif [ "$ordinal" = 0 ] && [ -f "$scripts/init.sh" ]; then
     run_init_sql "$@" || decision=''
   fi
@@ -334,16 +337,21 @@ stack_library() {
   little_endian 4 1 1 0 0 && little_endian 8 0 0 0 0
 }
 
+# can_preload: succeeds if rqlited runs with $library. musl would silently skip one in a folder that is mounted with noexec.
+can_preload() {
+  chmod +x "$library" && [ -x "$library" ] && LD_PRELOAD=$library rqlited -version >/dev/null 2>&1
+}
+
 # enlarge_stacks: musl gives each thread 128 KiB of stack, which deep SQL overflows, unless a library asks for more when the
-# program starts. Security monitors report preloaded libraries, so this is done only on request.
+# program starts. The chart sets the variable, and extraEnv can give it another value.
 enlarge_stacks() {
   [ "${RQCHART_THREAD_STACKS-}" = large ] || return 0
   program=$(command -v rqlited) library=/tmp/large-stacks.so
-  if [ "$(head -c 6 "$program")" = "$(printf '\177ELF\2\1')" ] && stack_library "$program" >"$library"; then
+  if [ "$(head -c 6 "$program")" = "$(printf '\177ELF\2\1')" ] && stack_library "$program" >"$library" && can_preload; then
     export LD_PRELOAD="$library${LD_PRELOAD:+:$LD_PRELOAD}"
     echo 'start.sh: threads get 8 MiB of stack'
   else
-    echo 'start.sh: warning: RQCHART_THREAD_STACKS has no effect: it needs a 64-bit little-endian rqlited, and room in /tmp'
+    echo 'start.sh: warning: threads keep small stacks. Large ones need a 64-bit little-endian rqlited that can load a library from /tmp'
   fi
 }
 
@@ -366,6 +374,13 @@ note_start() {
   } >/tmp/started-with
 }
 
+# watch_start FLAG...: runs the work that ends soon after the start, as children of a loop. rqlited would never reap them.
+watch_start() {
+  await_log &
+  [ -z "$holds" ] || guard_upload "$@" &
+  watch_restores
+}
+
 # run_rqlited FLAG...: becomes rqlited, with the flags for this pod and its decision.
 run_rqlited() {
   # The advertised address is the pod's own, or a template with placeholders.
@@ -385,7 +400,7 @@ run_rqlited() {
 
   # Without -join a node would start its own cluster. A cluster's only member can't start with -join alone, but it can
   # with -bootstrap-expect.
-  rm -f "$joining" "$in_sync" "$last_probe"
+  rm -f "$joining" "$in_sync" "$last_probe" "$last_alive"
   if [ "$decision" = join ]; then
     # Only joins, and keeps trying even after a late heartbeat.
     set -- -join="$(join_addresses)" -join-attempts=600 -join-interval=1s "$@"
@@ -404,6 +419,7 @@ run_rqlited() {
     -raft-adv-addr="$fqdn:4002" "$@" "$data"
 }
 
+true 2>/dev/null >"$catching_up" || :
 limit_memory
 enlarge_stacks
 strip_line_breaks
@@ -434,6 +450,8 @@ fi
 [ -n "$decision" ] || decide_without_data "$@"
 [ -p "$silent" ] || mkfifo "$silent" || :
 note_start 2>/dev/null || :
+must_hold_uploads && holds=yes || holds=''
 watch_space &
-watch_restores &
+watch_start "$@" &
+[ -z "$holds" ] || hold_uploads
 run_rqlited "$@"

@@ -88,7 +88,7 @@ earlier=$(for file in $(echo "$files" | grep -E 'Z\.sqlite\.gz(\.bin)?(\.rqchart
   is_unfinished "$file" || echo "$file"
 done)
 # If a cluster has lost all data, empty copies must not replace the last good ones.
-if [ -n "$earlier" ] && [ -z "${RQCHART_TRY-}" ] && ! has_tables "$copy"; then
+if [ -n "$earlier" ] && [ -z "${RQCHART_TRY-}" ] && [ ! -e "$copy.rqchart-incomplete" ] && ! has_tables "$copy"; then
   : >"$errors"
   fail 'the database has no table, but there are earlier copies, which stay'
 fi
@@ -108,7 +108,9 @@ fi
 tidy # first, because the store may be full
 mark "$new.rqchart-part" 'The upload of this copy has not finished.' || fail "cannot upload $new; earlier copies stay"
 (upload) || { list && tidy; exit 1; }
+[ ! -e "$copy.rqchart-incomplete" ] || mark_as_incomplete "$new"
 rclone deletefile "$FOLDER/$new.rqchart-part" || mark "$new.rqchart-whole" 'The upload of this copy has finished.' ||
   fail "cannot finish the upload of $new; earlier copies stay"
 echo "upload.sh: $new is in the store"
+[ ! -e "$copy.rqchart-incomplete" ] || { : >"$errors" && fail_as_incomplete "$new" "$earlier"; }
 rotate "$new" "$(cut -d ' ' -f 2- "/backups/.$NAME.rqchart-record" 2>/dev/null || :)" "$record" "$earlier"

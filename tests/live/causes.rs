@@ -9,11 +9,13 @@ use serde_json::json;
 
 use crate::release::Release;
 
-pub const WITH_A_VARIABLE: &str = "{extraEnv: [{name: MINE, value: stays}]}";
+pub const WITH_A_VARIABLE: &str =
+    "{extraEnv: [{name: MINE, value: stays}, {name: RQCHART_THREAD_STACKS, value: small}]}";
 pub const BEHIND_A_PROXY: &str = "{replicas: 1, resources: {limits: {memory: 64Mi}, requests: {memory: 64Mi}},
     patches: [{kind: StatefulSet, json: [{op: add, path: /spec/template/spec/containers/0, value: {
         name: proxy, image: '@IMAGE@', command: [sh, -c, 'trap exit TERM; sleep 9999 & wait'],
         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}}]}]}";
+pub const SMALL_STACKS: &str = "{readers: {replicas: 1}, extraEnv: [{name: RQCHART_THREAD_STACKS, value: small}]}";
 pub const UNSCHEDULABLE_JOB: &str =
     "{replicas: 1, backup: {scheduled: {schedule: '0 0 29 2 *', activeDeadlineSeconds: 60,
     resources: {requests: {cpu: '999'}}}}}";
@@ -38,6 +40,10 @@ fn crash(release: &Release, path: &str, statement: &str) -> Outcome {
 fn enlarge_stacks(release: &Release, command: &str) -> Outcome {
     release.follow(command)?;
     release.wait_until_healthy()?;
+    deep_sql_works(release)
+}
+
+pub fn deep_sql_works(release: &Release) -> Outcome {
     release.execute("DELETE FROM t WHERE id > 1000")?;
     fs::write(release.path("deep.sql"), format!("INSERT INTO t {};", select_of(500)).repeat(4))?;
     release.ok("rqchart shell --strict -f deep.sql")?;
@@ -73,7 +79,7 @@ pub fn out_of_memory_behind_a_proxy(release: &Release) -> Outcome {
 
 pub fn backup_pod_without_a_node(release: &Release) -> Outcome {
     release.expect("rqchart backup --job", 2, &["has failed"])?;
-    let screen = release.expect("rqchart status", 0, &["[backup-failed]", "FailedScheduling", "Insufficient cpu"])?;
+    let screen = release.expect("rqchart status", 1, &["[backup-failed]", "FailedScheduling", "Insufficient cpu"])?;
     require(!screen.contains("activeDeadlineSeconds"), || screen.clone())
 }
 

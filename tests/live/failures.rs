@@ -40,7 +40,7 @@ fn check_no_mark(release: &Release, output: &str) -> Outcome {
 /// Starts the job with some commands, and waits until `status` names the cause of its failure.
 fn job_fails(release: &Release, start: &str, texts: &[&str]) -> Outcome {
     release.ok(start)?;
-    release.wait_for(STATUS, 0, &[&["is healthy", "warning[backup-failed]"], texts].concat())?;
+    release.wait_for(STATUS, 1, &[&["error[backup-failed]"], texts].concat())?;
     check_no_mark(release, "")?;
     release.ok("kubectl delete job run --cascade=foreground").map(drop)
 }
@@ -86,7 +86,7 @@ pub fn store(release: &Release, kind: &str, refusal: &str) -> Outcome {
     release.expect(APPLY, 1, &["Secret/key doesn't exist", "outside of the cluster", "openssl rand"])?;
     put(release, "secret generic", "key", "key=canarykey")?;
     check_no_mark(release, &release.expect(APPLY, 0, &["warning: the test backup has failed", refusal])?)?;
-    release.expect(STATUS, 0, &["[backup-failed]", refusal])?;
+    release.expect(STATUS, 1, &["[backup-failed]", refusal])?;
     password("canarypass")?;
     release.ok("kubectl exec store -- touch /store/file")?;
     release.expect(
@@ -119,7 +119,7 @@ pub fn store(release: &Release, kind: &str, refusal: &str) -> Outcome {
     select("store")?;
     check_restore(release)?;
     release.ok("kubectl delete secret store key")?;
-    release.expect(STATUS, 0, &["[backup-secret-missing]: Secret/store", "[backup-secret-missing]: Secret/key"])?;
+    release.expect(STATUS, 1, &["[backup-secret-missing]: Secret/store", "[backup-secret-missing]: Secret/key"])?;
     password("canarypass")?;
     put(release, "secret generic", "key", "key=canarykey")?;
 
@@ -140,9 +140,9 @@ pub fn volume(release: &Release) -> Outcome {
     release.expect("rqchart backup --list >/dev/null", 0, &["also has backups of rqdb."])?;
     release.wait_for(STATUS, 0, &["scheduled: ", " ago"])?;
     release.ok("kubectl delete pvc rqdb-backup --wait=false")?;
-    release.expect(STATUS, 0, &["[backup-claim-lost]"])?;
+    release.expect(STATUS, 1, &["[backup-claim-lost]"])?;
     release.ok("kubectl delete jobs --all")?;
-    release.wait_for(STATUS, 0, &["rqdb-backup doesn't exist", "scheduled: none"])
+    release.wait_for(STATUS, 1, &["rqdb-backup doesn't exist", "scheduled: none"])
 }
 
 fn back_up_to_a_small_volume(release: &Release, keep: u32) -> Outcome {
@@ -178,7 +178,7 @@ pub fn full_volume(release: &Release) -> Outcome {
     release.execute("UPDATE t SET content = zeroblob(130000)")?;
     release.ok("rqchart backup --job")?;
     release.expect("rqchart backup --job", 2, &["o space left"])?;
-    let advice = release.wait_for_advice("backup-volume-full", true)?;
+    let advice = release.wait_for_advice("backup-volume-full", false)?;
     assert!(advice.starts_with("rqchart apply ") && advice.ends_with(" --job"), "{advice}");
     release.follow(&advice)?;
     release.wait_for(&without("backup-volume-full"), 0, &[])?;
@@ -225,12 +225,12 @@ pub fn automatic_uploads(release: &Release) -> Outcome {
         json!({ "backup": { "automatic": { "interval": "2s", "s3": s3 } } }).to_string(),
     )?;
     release.expect(APPLY, 0, &["backup.automatic isn't tested yet"])?;
-    release.wait_for(STATUS, 0, &["is healthy", "warning[upload-failed]", "NoSuchBucket"])?;
+    release.wait_for(STATUS, 1, &["error[upload-failed]", "NoSuchBucket"])?;
     check_no_mark(release, "")?;
     release.ok("kubectl exec store -- mkdir /store/missing")?;
     release.wait_for(&without("upload-failed"), 0, &["automatic: ", " ago"])?;
     release.ok("kubectl delete secret store")?;
-    release.expect(STATUS, 0, &["[backup-secret-missing]: Secret/store"]).map(drop)
+    release.expect(STATUS, 1, &["[backup-secret-missing]: Secret/store"]).map(drop)
 }
 
 /// The first SQL fails, and then the job has a wrong password for the database.

@@ -15,6 +15,7 @@ mod damage;
 mod data;
 mod disaster;
 mod disks;
+mod equal_rows;
 mod failures;
 mod first_backup;
 mod habits;
@@ -67,6 +68,8 @@ const SMALL_DISK: &str = "{storage: {ephemeral: true}, patches: [{kind: Stateful
 const BUCKET: &str = "{backup: {scheduled: {schedule: '0 0 29 2 *', s3: {
     bucket: copies, endpoint: 'http://store:9000', forcePathStyle: true, credentialsSecret: {name: keys}}}}}";
 const ON_A_VOLUME: &str = "{replicas: 1, backup: {scheduled: {schedule: '0 0 29 2 *'}}}";
+
+const WITH_KEYS: &str = "{rqlite: {foreignKeys: true}}";
 
 const AUTOSCALED_READERS: &str =
     "{readers: {autoscaling: {minReplicas: 2, maxReplicas: 3, targetCPUUtilizationPercentage: 80}}}";
@@ -148,6 +151,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("app-permission", "{replicas: 1}", application::without_permission)),
     ("secured", ("app-long-read", strain::WITH_BACKUPS, strain::long_read)),
     ("secured", ("app-transaction", ON_A_VOLUME, strain::open_transaction)),
+    ("open", ("app-transaction-s3", BUCKET, strain::open_transaction_with_a_store)),
     ("open", ("app-recover", "{}", |it| strain::recovery_in_a_transaction(it, false))),
     ("open", ("app-recover-restarted", "{}", |it| strain::recovery_in_a_transaction(it, true))),
     ("secured", ("app-endless", strain::LIMITED, strain::endless_write)),
@@ -197,6 +201,14 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("copied-single", "{replicas: 1, rqlite: {foreignKeys: true}}", copied_disks::of_a_single_node)),
     ("open", ("upload-lost-namespace", "{}", old_upload::after_a_lost_namespace)),
     ("open", ("upload-other-start", "{replicas: 1}", old_upload::with_another_backup)),
+    ("open", ("upload-older-disks", "{}", old_upload::after_older_disks)),
+    ("secured", ("upload-older-disks", "{formation: parallel}", old_upload::after_older_disks)),
+    ("secured", ("equal-statistics", "{}", equal_rows::statistics)),
+    ("open", ("equal-pragma", "{}", equal_rows::pragma_of_a_client)),
+    ("open", ("equal-recovery", WITH_KEYS, |it| equal_rows::recovery_with_foreign_keys(it, false))),
+    ("open", ("equal-recovery-crashed", WITH_KEYS, |it| equal_rows::recovery_with_foreign_keys(it, true))),
+    ("open", ("equal-replay", "{formation: parallel}", equal_rows::no_clients_before_the_log_is_applied)),
+    ("secured", ("equal-replay", "{replicas: 1}", equal_rows::no_clients_before_the_log_is_applied)),
     ("open", ("apply-smaller", "{storage: {size: 1Gi}}", apply::smaller_disks)),
     ("open", ("operator", "{replicas: 5, storage: {size: 1Gi}}", operator::five_to_one)),
     ("open", ("shop-chart", "{replicas: 1}", own_chart::from_package_to_deletion)),
@@ -306,7 +318,8 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
         "open",
         ("health-memory", "{resources: {limits: {memory: 64Mi}, requests: {memory: 64Mi}}}", health::out_of_memory),
     ),
-    ("open", ("cause-deep-write", "{readers: {replicas: 1}}", causes::deep_write)),
+    ("open", ("cause-deep-write", causes::SMALL_STACKS, causes::deep_write)),
+    ("open", ("cause-deep-default", "{}", causes::deep_sql_works)),
     ("secured", ("cause-deep-read", causes::WITH_A_VARIABLE, causes::deep_read)),
     ("open", ("cause-proxy", causes::BEHIND_A_PROXY, causes::out_of_memory_behind_a_proxy)),
     ("open", ("cause-job", causes::UNSCHEDULABLE_JOB, causes::backup_pod_without_a_node)),

@@ -1,9 +1,10 @@
-//! A new cluster keeps an upload of `backup.automatic` that it didn't start from.
+//! A cluster keeps an upload of `backup.automatic` that it may not have started from.
 
 use std::fs;
 
 use rqchart_tests::advice::line_after;
 use rqchart_tests::drill::Outcome;
+use rqchart_tests::version;
 use rqchart_tests::workload::checks::require;
 use rqchart_tests::workload::store::S3;
 use serde_json::{Value, json};
@@ -106,9 +107,69 @@ pub fn with_another_backup(release: &Release) -> Outcome {
     expect_upload(&store, &kept_name(release)?, 7)?;
 
     release.ok(&format!("{DELETE}; kubectl delete secret keys; {}; {APPLY}", KEYS.replace("test-secret", "wrong")))?;
-    let status = release.expect("rqchart status", 0, &["[upload-not-kept]", "SignatureDoesNotMatch"])?;
-    let restore = "rqchart backup -o empty.sqlite; rqchart restore --from empty.sqlite --yes";
-    release.expect(restore, 0, &["the backup isn't uploaded yet"])?;
-    release.follow(line_after(&status, "This ends the warning: ")?)?;
-    release.expect("rqchart status | grep upload-not-kept", 1, &[]).map(drop)
+    let status = release.wait_for_output("rqchart status", 1, &["error[uploads-held]", "SignatureDoesNotMatch"])?;
+    release.follow(line_after(&status, "overwrite it: ")?)?;
+    release.ok("rqchart status >out || :; ! grep uploads-held out").map(drop)
+}
+
+fn kept_objects(store: &Release) -> Outcome<usize> {
+    Ok(store.ok("kubectl exec store -- ls /store/copies")?.matches(".kept-").count())
+}
+
+/// Runs a command in the volume of each pod, while all are stopped.
+fn on_each_disk(release: &Release, command: &str) -> Outcome {
+    release.ok("kubectl scale statefulset rqdb --replicas 0; kubectl wait pod -l app.kubernetes.io/component=database --for=delete --timeout 5m")?;
+    for ordinal in 0..3 {
+        let container = json!({
+            "name": "disk", "image": version::image(), "command": ["sh", "-ec", format!("cd /disk; {command}")],
+            "volumeMounts": [{ "name": "disk", "mountPath": "/disk" }],
+            "securityContext": { "allowPrivilegeEscalation": false, "capabilities": { "drop": ["ALL"] } },
+        });
+        let spec = json!({
+            "restartPolicy": "Never", "containers": [container],
+            "volumes": [{ "name": "disk", "persistentVolumeClaim": { "claimName": format!("data-rqdb-{ordinal}") } }],
+            "securityContext": { "runAsNonRoot": true, "runAsUser": 1000, "seccompProfile": { "type": "RuntimeDefault" } },
+        });
+        release.namespace.send(
+            "create",
+            &[json!({ "apiVersion": "v1", "kind": "Pod", "metadata": { "name": "disk" }, "spec": spec })],
+        )?;
+        release.ok(
+            "kubectl wait pod/disk '--for=jsonpath={.status.phase}=Succeeded' --timeout 3m; kubectl delete pod disk",
+        )?;
+    }
+    release
+        .ok("kubectl scale statefulset rqdb --replicas 3; kubectl rollout status statefulset rqdb --timeout 5m")
+        .map(drop)
+}
+
+/// All volumes return from an older snapshot while the store is down. The last pod starts after the election, and then leads.
+pub fn after_older_disks(release: &Release) -> Outcome {
+    let (store, _) = prepare(release)?;
+    release.ok(APPLY)?;
+    expect_upload(&store, "db.sqlite.gz", 1000)?;
+    release.ok("kubectl rollout restart statefulset rqdb; kubectl rollout status statefulset rqdb --timeout 5m")?;
+    release.execute("DELETE FROM t WHERE id > 10")?;
+    expect_upload(&store, "db.sqlite.gz", 10)?;
+    require(kept_objects(&store)? == 0, || "a rolling restart has kept an upload".to_owned())?;
+    on_each_disk(release, "cp -a data monday")?;
+    release.execute("INSERT INTO t SELECT id + 10, 0 FROM t")?;
+    expect_upload(&store, "db.sqlite.gz", 20)?;
+
+    store.ok("kubectl set selector service store app=none")?;
+    on_each_disk(release, "rm -r data; mv monday data")?;
+    release.execute("DELETE FROM t WHERE id > 7")?;
+    let has_sign = "kubectl exec rqdb-2 -- test -e /rqlite/file/data/extensions/rqchart-uploads-held";
+    release.wait_for("rqchart status", 1, &["error[uploads-held]", "cannot be read"])?;
+    release.ok(has_sign)?;
+    store.ok("kubectl set selector service store app=store")?;
+    expect_upload(&store, "db.sqlite.gz", 7)?;
+    expect_upload(
+        &store,
+        store.ok("kubectl exec store -- sh -c 'cd /store/copies; ls -t *.kept-*' | head -n 1")?.trim(),
+        20,
+    )?;
+    release.wait_for(has_sign, 1, &[])?;
+    let status = release.ok("rqchart status")?;
+    require(!status.contains("[upload"), || status.clone())
 }

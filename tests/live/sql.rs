@@ -106,7 +106,7 @@ pub fn spares_an_upload(release: &Release) -> Outcome {
     let backup = json!({ "automatic": { "s3": s3, "interval": "2s", "compress": false } });
     fs::write(release.path("init.yaml"), json!({ "initSql": { "text": SQL }, "backup": backup }).to_string())?;
     release.ok(DELETE)?;
-    let output = release.expect(APPLY, 0, &["backup.automatic.timestamp"])?;
+    let output = release.expect(APPLY, 0, &["loads the kept upload"])?;
     assert!(!output.contains("cannot be read"), "{output}");
     release.execute("DELETE FROM t WHERE id > 10")?;
     let count = "kubectl exec store -- cat /store/copies/db.sqlite >upload.sqlite; sqlite3 upload.sqlite 'SELECT count(*) + 7000 FROM t'";

@@ -38,7 +38,7 @@ pub fn long_read(release: &Release) -> Outcome {
         beside(&app, || {
             release.ok("rqchart backup -o copy.sqlite; sqlite3 copy.sqlite 'SELECT count(*) FROM t' | grep -x 1001")?;
             release.expect("rqchart backup --job", 0, &["can be restored"])?;
-            release.wait_for_output(STATUS, 0, &["[upload-failed]", "a long read"])
+            release.wait_for_output(STATUS, 1, &["[upload-failed]", "a long read"])
         })
     })?;
     release.follow(line_after(&advice, "needs no snapshot\n  next: ")?)?;
@@ -61,6 +61,7 @@ fn leave_transaction_open(release: &Release) -> Outcome {
 }
 
 pub fn open_transaction(release: &Release) -> Outcome {
+    release.ok("rqchart backup --job")?;
     // A request that runs for a while is no open transaction.
     let (client, slow) = (release.client()?, format!("{ENDLESS} INSERT INTO t SELECT i, i FROM n WHERE i < 0"));
     let service = client.service()?;
@@ -72,21 +73,29 @@ pub fn open_transaction(release: &Release) -> Outcome {
     for (words, rows) in [("of other clients: ", 1000), ("work of that one: ", 1001)] {
         leave_transaction_open(release)?;
         let status = release.expect(STATUS, 1, &["error[transaction-open]"])?;
-        release.expect(
-            "rm -f copy.sqlite; rqchart backup -o copy.sqlite",
-            0,
-            &["lacks all rows since", "1000 rows"],
-        )?;
+        release.expect("rm -f *.sqlite; rqchart backup -o copy.sqlite", 2, &["lacks all rows since"])?;
+        release.expect("sqlite3 copy.sqlite 'SELECT count(*) FROM t'", 0, &["1000"])?;
+        release.expect("rqchart backup --without-leader -o out.sqlite", 0, &["lacks all rows since", "1000 rows"])?;
         if rows == 1000 {
-            release.expect("rqchart backup --job", 0, &["warning: a client's transaction is open"])?;
+            release.expect("rqchart backup --job", 2, &["a client's transaction is open"])?;
+            let list = release.expect("rqchart backup --list", 0, &["lacks acknowledged rows"])?;
+            require(list.matches("Z.sqlite").count() == 3, || list.clone())?; // two rows and a warning
+            release.expect("rqchart backup --from-copy latest -o last.sqlite", 0, &["it is skipped", "is good"])?;
+            release.expect(&format!("{STATUS} | grep -m 1 '^error'"), 0, &["[transaction-open]"])?;
             let change = "rqchart apply rqdb -f values.yaml --set rqlite.foreignKeys=true --allow rows-diverge --yes";
             release.expect(change, 2, &["transaction is open", "Nothing was changed"])?;
         }
         release.follow(line_after(&status, words)?)?;
+        release.ok("rqchart backup --job")?;
         release.wait_until_healthy()?;
         release.expect_rows(&[rows])?;
     }
     Ok(())
+}
+
+pub fn open_transaction_with_a_store(release: &Release) -> Outcome {
+    crate::stores::serve_s3(release)?;
+    open_transaction(release)
 }
 
 /// A survivor that has restarted doesn't show its transaction, and has the last committed row only in its log.

@@ -61,6 +61,7 @@ pub fn tests() -> Vec<Test> {
         a_ready_node_is_not_asked_for_its_status,
         only_a_deadlock_among_waiting_requests_fails,
         each_request_has_a_time_limit,
+        one_run_checks_a_working_node_until_it_fails,
     ];
     cases.chain(others).collect()
 }
@@ -168,4 +169,22 @@ fn each_request_has_a_time_limit() {
             format!("2 wget -q -O - http://{}:4001/{NODES}", fqdn("rqdb-2")),
         ]
     );
+}
+
+fn one_run_checks_a_working_node_until_it_fails() {
+    let working = || {
+        let pod =
+            leaderless("rqdb-1").answers("127.0.0.1", "readyz?timeout=1s", "ok").with_text("tmp/last-alive", "90\n");
+        let tick = |pod: Pod, round: u32| {
+            pod.with_text(&format!("round/{round}/uptime"), &format!("{}.5 7\n", 100 + 8 * round))
+        };
+        (1..=30).fold(pod, tick).rounds(30)
+    };
+    let fails_later = working().answers_after(4, "127.0.0.1", "readyz?timeout=1s", "");
+    for (pod, arguments, sleeps) in
+        [(working(), &["linger"][..], 15), (fails_later, &["linger"], 4), (working(), &[], 0)]
+    {
+        assert!(pod.run("alive.sh", arguments).status.success());
+        assert_eq!(pod.read("slept").len(), sleeps);
+    }
 }

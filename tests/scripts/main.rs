@@ -6,7 +6,9 @@
 mod alive;
 mod ask;
 mod backup;
+mod catch_up;
 mod empty_disk;
+mod hold_uploads;
 mod owner;
 mod pod;
 mod prune;
@@ -16,6 +18,7 @@ mod rotate;
 mod secured;
 mod snapshots;
 mod space;
+mod stacks;
 mod start;
 mod text;
 
@@ -51,7 +54,9 @@ fn main() -> ExitCode {
         ("alive", alive::tests()),
         ("ask", ask::tests()),
         ("backup", backup::tests()),
+        ("catch_up", catch_up::tests()),
         ("empty_disk", empty_disk::tests()),
+        ("hold_uploads", hold_uploads::tests()),
         ("owner", owner::tests()),
         ("prune", prune::tests()),
         ("ready", ready::tests()),
@@ -60,6 +65,7 @@ fn main() -> ExitCode {
         ("secured", secured::tests()),
         ("snapshots", snapshots::tests()),
         ("space", space::tests()),
+        ("stacks", stacks::tests()),
         ("start", start::tests()),
         ("text", text::tests()),
     ];

@@ -44,9 +44,9 @@ const STUBS: [(&str, &str); 7] = [
 ];
 
 /// The other programs that the scripts may use, besides the shell's built-in commands.
-const APPLETS: [&str; 21] = [
-    "awk", "base64", "head", "busybox", "cat", "date", "du", "find", "grep", "ln", "mkdir", "mkfifo", "mv", "rm",
-    "sed", "sh", "sort", "sync", "tail", "tr", "wc",
+const APPLETS: [&str; 23] = [
+    "awk", "base64", "head", "busybox", "cat", "chmod", "cp", "date", "du", "find", "grep", "ln", "mkdir", "mkfifo",
+    "mv", "rm", "sed", "sh", "sort", "sync", "tail", "tr", "wc",
 ];
 
 /// The limit for a script. A run takes much less, even on a busy machine.
@@ -165,8 +165,8 @@ impl Pod {
             text = text.replace("/proc/uptime", &format!("{here}/uptime"));
             text = text.replace("/sys/fs/cgroup", &format!("{here}/cgroup"));
             text = text.replace("=/backups", &format!("={here}/backups"));
-            // They would run on after the test, and use up its rounds. `space.rs` and `snapshots.rs` run them alone.
-            text = text.replace("watch_space &", "").replace("watch_restores &", "");
+            // They would run on after the test, and use up its rounds. Other tests run them alone.
+            text = text.replace("watch_space &", "").replace("watch_start \"$@\" &", "");
             for stubbed in ["hostname ", "sleep ", "stat ", "wget ", "within "] {
                 text = text.replace(stubbed, &format!("{programs}/{stubbed}"));
             }

@@ -231,7 +231,7 @@ fn ready_pod() -> Pod {
 /// Runs a probe that must succeed, and returns how often it has slept.
 fn sleeps(pod: &Pod) -> usize {
     let before = pod.read("slept").len();
-    assert!(ready(pod));
+    assert!(pod.run("ready.sh", &["linger"]).status.success());
     pod.read("slept").len() - before
 }
 
@@ -243,9 +243,9 @@ fn a_ready_pod_is_checked_for_20_seconds_by_one_probe() {
 
 fn a_failed_check_is_left_to_the_next_probe() {
     let pod = ready_pod().answers_after(3, "127.0.0.1", LINGERING, "");
-    assert_eq!([sleeps(&pod), sleeps(&pod)], [4, 0]);
+    assert_eq!([sleeps(&pod), sleeps(&pod)], [3, 0]);
     let pod = pod.answers("127.0.0.1", "readyz?sync&timeout=3s", "");
-    assert!(!ready(&pod));
+    assert_eq!(exit_code(&pod, "linger"), Some(1));
     assert_eq!(sleeps(&pod.answers("127.0.0.1", "readyz?sync&timeout=3s", "ok")), 0);
 }
 
@@ -253,11 +253,12 @@ fn no_probe_lingers_if_that_could_delay_or_fail_it() {
     let was_killed = ready_pod().with_text("tmp/last-probe", "lingering\n");
     let after_a_gap = ready_pod().with_text("uptime", "104.0 7\n");
     let has_little_time = ready_pod();
-    let variables = has_little_time.read("scripts/cluster.env") + "QUICK_READINESS=yes\n";
+    assert!(ready(&has_little_time) && !has_little_time.has("slept"));
     let has_restarted = ready_pod().with_data();
     assert!(has_restarted.run("start.sh", &[]).status.success());
+    std::fs::remove_file(has_restarted.path("tmp/catching-up")).unwrap();
     assert_eq!([sleeps(&was_killed), sleeps(&was_killed)], [0, 0]);
-    for pod in [after_a_gap, has_little_time.with_text("scripts/cluster.env", &variables), has_restarted] {
+    for pod in [after_a_gap, has_restarted] {
         assert_eq!(sleeps(&pod), 0);
     }
 }

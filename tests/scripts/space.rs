@@ -1,6 +1,7 @@
 //! Tests `space.sh`, which keeps rqlited from running on a full volume.
 
-use std::time::Instant;
+use std::fs::File;
+use std::time::{Duration, Instant, SystemTime};
 
 use crate::pod::Pod;
 use crate::{Test, tests};
@@ -34,10 +35,21 @@ fn rqlited_starts_when_there_is_space() {
 
 fn a_full_volume_ends_rqlited() {
     let rqlited = "set -eu; . scripts/env.sh; . scripts/space.sh; trap 'exit 2' ABRT; watch_space & wait";
-    let pod = Pod::new("rqdb-0").with_text("scripts/test.sh", rqlited).with_text("round/2/blocks", FULL).rounds(5);
-    let run = pod.run("test.sh", &[]);
-    assert_eq!(run.status.code(), Some(2));
-    assert_eq!(run.log, ["sleep 1", "sleep 1"]);
+    let hour = Duration::from_hours(1);
+    for (file, time, sleeps) in [
+        ("data/raft.db", SystemTime::now() + hour, 2),
+        ("data/db.sqlite-wal", SystemTime::now() + hour, 2),
+        ("data/raft.db", SystemTime::now() - hour, 10),
+    ] {
+        let pod = Pod::new("rqdb-0").with_text("scripts/test.sh", rqlited).with_text("round/2/blocks", FULL).rounds(15);
+        for (file, time) in
+            [("data/raft.db", SystemTime::UNIX_EPOCH), ("data/db.sqlite-wal", SystemTime::UNIX_EPOCH), (file, time)]
+        {
+            File::create(pod.path(file)).unwrap().set_modified(time).unwrap();
+        }
+        let run = pod.run("test.sh", &[]);
+        assert_eq!((run.status.code(), run.log.len()), (Some(2), sleeps), "{file}");
+    }
 }
 
 fn after_the_start_loops_wait_without_a_process() {

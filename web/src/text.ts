@@ -205,6 +205,7 @@ export const TEXT = {
     switches: {
       title: "Anything else?",
       sql: { title: "SQL for the first start", about: "Creates your tables in a new cluster.", text: "Statements" },
+      foreignKeys: { title: "Foreign keys", about: "SQLite enforces them, and deletes cascade. Clients must not send PRAGMA foreign_keys." },
       clientTls: {
         title: "TLS for clients",
         about: "Clients use HTTPS.",

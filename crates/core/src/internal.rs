@@ -26,7 +26,7 @@ pub use crate::topology::access::{
 pub use crate::topology::arguments::{flag_value, split_flag};
 pub use crate::topology::generated::{Generated, NODE_SERVER_NAME};
 pub use crate::topology::limits::{LARGE_STACKS, is_on_volume};
-pub use crate::topology::probes::MIN_SCRIPT_TIMEOUT;
+pub use crate::topology::probes::needed_timeout;
 pub use crate::url::{UrlParts, after_schemes, passwords as url_passwords, split_scheme};
 
 /// Exports private modules. After the `;` come public ones, with the items of their own `internal`.

@@ -9,7 +9,8 @@ use crate::entrance::is_entrance;
 use crate::rclone::HOST_KEY_OPTIONS;
 use crate::settings::Permission;
 use crate::topology::access::is_harmful_without_password;
-use crate::topology::lies_in;
+use crate::topology::arguments::flag_value;
+use crate::topology::{is_never, lies_in};
 
 /// A value that turns a safe default off.
 #[derive(Debug)]
@@ -27,7 +28,7 @@ pub struct OptOut {
 }
 
 /// All of them.
-pub const ALL: [&OptOut; 5] = [&OPEN_TO_ALL, &ONE_WAY_NODE_TLS, &ANY_SCRAPER, &ANY_HOST, &PLAIN_UPLOADS];
+pub const ALL: [&OptOut; 6] = [&OPEN_TO_ALL, &ONE_WAY_NODE_TLS, &ANY_SCRAPER, &ANY_HOST, &PLAIN_UPLOADS, &AUTO_VACUUM];
 
 /// Everybody gets in without a password.
 pub const OPEN_TO_ALL: OptOut = OptOut {
@@ -86,6 +87,20 @@ pub const PLAIN_UPLOADS: OptOut = OptOut {
         let leaves_volume = uploads["file"]["dir"].as_str().is_some_and(|folder| !lies_in(folder, "/rqlite/file"));
         backup["scheduled"]["encryption"].is_object()
             && (uploads["s3"].is_object() || uploads["gcs"].is_object() || leaves_volume)
+    },
+};
+
+/// Several pods vacuum by themselves.
+pub const AUTO_VACUUM: OptOut = OptOut {
+    setting: "/rqlite/database/allowAutoVacuum",
+    value: "true",
+    risk: "each pod vacuums at another time, which can renumber rowids, so a write by rowid can change different rows",
+    remedy: "remove the interval, and send VACUUM as a write instead: docs/sql.md#statistics-and-vacuum",
+    matters: |values, _| {
+        let arguments = values["extraArgs"].as_array().into_iter().flatten().filter_map(Value::as_str);
+        let interval = values["rqlite"]["database"]["autoVacuumInterval"].as_str();
+        let has_one_pod = values["replicas"] == 1 && !is_filled(&values["readers"]);
+        !has_one_pod && flag_value(arguments, "auto-vacuum-int").or(interval).is_some_and(|it| !is_never(it))
     },
 };
 

@@ -15,6 +15,9 @@ use Kind::{Bool, Duration, Int, Text, Uint};
 
 pub use bugs::{BUGS, Bug, Remedy};
 
+/// The oldest version that the scripts support. A tag with a lower number may not be a version of rqlite at all.
+pub(crate) const MIN_VERSION: Version = Version { major: 8, minor: 0, patch: 0 };
+
 /// A version of rqlite.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Version {

@@ -55,7 +55,7 @@ pub(crate) mod internal {
     pub use super::access::{Access, BACKUP_USER, CDC_PERMISSION, MEMBER_USER, PROBE_USER, UsersSecret};
     pub use super::alerts::ALERTS;
     pub use super::apis::{OPTIONAL_APIS, OptionalApi};
-    pub use super::arguments::{Argument, flag_name};
+    pub use super::arguments::{AUTO_OPTIMIZE, Argument, flag_name, is_never};
     pub use super::autoscaler::Autoscaler;
     pub use super::backup::{Backup, BackupClaim, Place, ScheduleSpec, Scheduled};
     pub use super::budget::{Amount, Budget, Limit};
@@ -185,6 +185,7 @@ impl Topology {
                 init_sql: values.init_sql,
                 extensions: values.rqlite.extensions,
                 read_connections: values.rqlite.database.max_read_only_connections.map(crate::settings::Int::get),
+                allow_auto_vacuum: values.rqlite.database.allow_auto_vacuum,
                 raft: values.rqlite.raft,
                 cdc: values.cdc,
                 metrics: values.metrics,

@@ -30,6 +30,7 @@ pub(crate) mod scheduled;
 pub(crate) mod scheduler;
 pub(crate) mod schema;
 pub(crate) mod start_files;
+pub(crate) mod statistics;
 pub(crate) mod status;
 pub(crate) mod stored_snapshot;
 pub(crate) mod uploaders;

@@ -7,8 +7,11 @@ use super::{Case, bucket};
 pub(crate) fn cases() -> Vec<Case> {
     let deep = json!({ "text": vec!["SELECT 1"; 200].join(" UNION ALL ") });
     vec![
-        (json!({ "initSql": deep }), vec!["warning invalid-value /initSql/text"]),
-        (json!({ "initSql": deep, "extraEnv": [{ "name": "RQCHART_THREAD_STACKS", "value": "large" }] }), vec![]),
+        (json!({ "initSql": deep }), vec![]),
+        (
+            json!({ "initSql": deep, "extraEnv": [{ "name": "RQCHART_THREAD_STACKS", "value": "small" }] }),
+            vec!["warning invalid-value /initSql/text"],
+        ),
         (json!({ "initSql": { "secretName": "a", "key": "b" }, "paused": true }), vec![]),
         (json!({ "initSql": { "text": "", "secretName": "a" } }), vec!["error contradiction /initSql"]),
         (json!({ "initSql": { "text": "", "key": "a" } }), vec!["error unused-value /initSql/key"]),

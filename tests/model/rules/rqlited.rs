@@ -10,6 +10,20 @@ pub(super) fn cases() -> Vec<Case> {
     let cdc = json!({ "endpoint": "https://example.com", "transmitMaxRetries": 1 });
     let recovery = json!({ "recovery": { "survivor": 1, "attempt": "a" } });
     vec![
+        // Changes outside of the Raft log
+        (
+            json!({ "rqlite": { "database": { "autoVacuumInterval": "24h", "autoOptimizeInterval": "24h" } } }),
+            vec![
+                "error invalid-value /rqlite/database/autoVacuumInterval",
+                "warning invalid-value /rqlite/database/autoOptimizeInterval",
+            ],
+        ),
+        (
+            json!({ "extraArgs": ["-auto-vacuum-int=1h", "-auto-optimize-int=0"] }),
+            vec!["error invalid-value /extraArgs/0"],
+        ),
+        (json!({ "rqlite": { "database": { "autoVacuumInterval": "0s", "autoOptimizeInterval": "0s" } } }), vec![]),
+        (json!({ "replicas": 1, "extraArgs": ["-auto-vacuum-int=1h"] }), vec!["warning single-voter /replicas"]),
         // Versions
         (json!({ "image": { "tag": "10.7.3" } }), vec!["warning untried-version /image/tag"]),
         (

@@ -104,7 +104,8 @@ impl Job {
     fn run_with(&self, keep: u32, arguments: &[&str]) -> Output {
         let here = self.folder.path().display();
         let (http, raft) = (reserve_port(), reserve_port());
-        for (path, text) in Chart::embedded().scripts() {
+        // A release without a store has no `upload.sh`.
+        for (path, text) in Chart::embedded().scripts().filter(|(path, _)| *path != "upload.sh") {
             let text = text
                 .replace("/tmp/", &format!("{here}/tmp/"))
                 .replace("/dev/termination-log", &format!("{here}/termination-log"))
@@ -180,16 +181,23 @@ fn a_copy_that_can_be_restored_replaces_the_oldest() {
 }
 
 #[test]
-fn a_copy_is_made_although_the_leader_can_take_no_snapshot() {
+fn a_copy_from_an_open_transaction_is_kept_but_fails_the_job_and_rotates_nothing() {
     let Some(rqlited) = or_skip(programs::rqlited()) else { return };
     let node = start_leader();
-    for statement in ["CREATE TABLE t (id)", "INSERT INTO t VALUES(1)", "BEGIN", "INSERT INTO t VALUES(2)"] {
+    node.execute("CREATE TABLE t (id)");
+    let Some(job) = Job::new(&rqlited, node.address) else { return };
+    assert!(job.run(1).status.success());
+    let good = job.files();
+    for statement in ["INSERT INTO t VALUES(1)", "BEGIN", "INSERT INTO t VALUES(2)"] {
         node.execute(statement);
     }
-    let Some(job) = Job::new(&rqlited, node.address) else { return };
-    let output = job.run(1);
-    assert!(output.status.success() && text(&output).contains("transaction is open"), "{}", text(&output));
-    let copy = rusqlite::Connection::open(job.path("backups").join(&job.files()[0])).unwrap();
+    for _ in 0..2 {
+        let output = job.run(1);
+        assert!(!output.status.success() && text(&output).contains("transaction is open"), "{}", text(&output));
+    }
+    let [first, copy, marker] = &job.files()[..] else { panic!("{:?}", job.files()) };
+    assert_eq!((first, marker), (&good[0], &format!("{copy}.rqchart-incomplete")));
+    let copy = rusqlite::Connection::open(job.path("backups").join(copy)).unwrap();
     assert_eq!(copy.query_row("SELECT count(*) FROM t", [], |row| row.get(0)), Ok(1));
 }
 

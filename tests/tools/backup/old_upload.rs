@@ -113,14 +113,17 @@ fn serve_read_only(object: Option<Vec<u8>>) -> SocketAddr {
 }
 
 #[test]
-fn the_sql_is_skipped_only_for_an_upload_that_exists_and_was_not_kept() {
+fn a_new_cluster_starts_with_held_uploads_if_the_upload_was_not_kept() {
     let Some(object) = database("rows", 1) else { return };
-    for (object, expected, cause, runs) in [
-        (None, "unread", "AccessDenied", true),
-        (Some(object), "unkept", "AccessDenied", false),
-        (Some(b"something else than a database".to_vec()), "unkept", "no SQLite file", false),
+    for (object, step, cause) in [
+        (None, "be read", "AccessDenied"),
+        (Some(object), "be copied", "AccessDenied"),
+        (Some(b"something else than a database".to_vec()), "be copied", "no SQLite file"),
     ] {
         let (result, detail, has_run) = start(&s3(serve_read_only(object)));
-        assert!(result == expected && detail.contains(cause) && has_run == runs, "{result} {detail} {has_run}");
+        assert!(
+            result == "held" && detail.contains(step) && detail.contains(cause) && has_run,
+            "{result} {detail} {has_run}"
+        );
     }
 }

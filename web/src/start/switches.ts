@@ -9,7 +9,7 @@ import { type Change, provide, remove } from "./changes.ts";
 import { NAMED } from "./names.ts";
 import type { Answer, Switch } from "./types.ts";
 
-const { sql, clientTls, nodeTls, certificate, monitoring, readers } = TEXT.start.switches;
+const { sql, foreignKeys, clientTls, nodeTls, certificate, monitoring, readers } = TEXT.start.switches;
 
 export const ENCRYPTION: Switch = {
   ...TEXT.start.backup.encryption,
@@ -107,6 +107,7 @@ export const SWITCHES: readonly Switch[] = [
     changes: () => [{ path: "/initSql", value: { text: SAMPLE_SQL } }],
     settings: (values) => (["configMapName", "secretName"].some((key) => isFilled(values, `/initSql/${key}`)) ? {} : { "/initSql/text": sql.text }),
   },
+  { ...foreignKeys, features: ["foreign-keys"], paths: ["/rqlite/foreignKeys"], changes: () => [{ path: "/rqlite/foreignKeys", value: true }] },
   CLIENT_TLS,
   NODE_TLS,
   {

@@ -120,6 +120,11 @@ pub(super) const ALL: &[Row] = &[
         "Correct what the message names. To repair without that backup, add `--allow data-not-saved`.",
     ),
     (
+        "foreign-keys-ignored",
+        "The release enforces foreign keys, and the survivor's Raft log has entries that no snapshot covers. rqlite before 10.3.3 recovers them without foreign keys, so deletes don't cascade, and refused rows appear.",
+        "If you can bring a lost disk back, do that. Otherwise add `--allow foreign-keys-ignored`. `recover` then lists the rows that lack a parent.",
+    ),
+    (
         "log-not-checked",
         "`recover` has no room to try the survivor's Raft log on a copy. If that log ends inside a transaction, the recovery fails, and can lose rows.",
         "Enlarge the volume: docs/changes.md#enlarge-volumes. To recover without the trial, add `--allow log-not-checked`.",

@@ -226,6 +226,51 @@ pub(super) const ERRORS: &[Row] = &[
         "A Service of the release also selects the pods of another database, so some reads and writes go there. A twin that kustomize has renamed in the same namespace has the same labels.",
         "Back both databases up, because each may have rows of the other. Delete one of them. Install it again with a release name of its own, or in another namespace, and restore its backup: docs/ownership.md#twins-and-neighbours.",
     ),
+    (
+        "foreign-keys-differ",
+        "A client has sent PRAGMA foreign_keys, and pods have differed from rqlite.foreignKeys for three seconds. A pod forgets the pragma when it restarts, so a delete can cascade only in some pods.",
+        "Keep the client from sending it, and run the printed commands. If you want foreign keys, set rqlite.foreignKeys: docs/changes.md#foreign-keys-and-extensions.",
+    ),
+    (
+        "statistics-differ",
+        "With --rows: pods have run PRAGMA optimize at different times. They can choose different indexes, so a write such as INSERT … SELECT without ORDER BY can give them different rows.",
+        "Remove the statistics with the printed command, after all pods have stopped optimizing: docs/sql.md#statistics-and-vacuum.",
+    ),
+    (
+        "backup-failed",
+        "The last job of backup.scheduled has failed, or its pod can't start.",
+        "Correct the cause. `rqchart backup --job` runs it again.",
+    ),
+    (
+        "backup-volume-full",
+        "The volume for backups has no room for another one. The job deletes nothing before a new backup has passed its check, so a lower keep doesn't help.",
+        "Raise backup.scheduled.volume.size, or enlarge the PVC of existingClaim. If its StorageClass can't expand volumes, free space on its disk, or use another PVC or a store.",
+    ),
+    (
+        "backup-missed",
+        "The CronJob of backup.scheduled hasn't started a job for longer than its schedule allows.",
+        "Read the CronJob's events, and delete a job that hangs. `rqchart backup --job` makes a backup now.",
+    ),
+    (
+        "backup-claim-lost",
+        "The PersistentVolumeClaim (PVC) with the scheduled backups is gone, or is being deleted.",
+        "Save the database with `rqchart backup -o FILE`. Then apply the release again, or create the PVC of existingClaim.",
+    ),
+    (
+        "backup-secret-missing",
+        "A Secret with the credentials of a store or with the encryption key is missing, or lacks a key.",
+        "Create it again. Earlier backups open only with the encryption key that they were made with.",
+    ),
+    (
+        "upload-failed",
+        "The leader can't upload the backups of backup.automatic.",
+        "Correct the bucket, its credentials or the network policy. Pods read new credentials only when they restart. If long reads prevent the uploads, set backup.automatic.vacuum.",
+    ),
+    (
+        "uploads-held",
+        "The cluster has started without a leader, so its disks may be older than the upload of backup.automatic. It uploads nothing until it has kept that upload under another name. This is a warning until an attempt has failed.",
+        "Correct the store or its keys. If you don't need that upload, the printed command resumes the uploads: docs/backups.md#the-kept-upload.",
+    ),
 ];
 
 pub(super) const WARNINGS: &[Row] = &[
@@ -276,34 +321,9 @@ pub(super) const WARNINGS: &[Row] = &[
         "Most of them need a certain feature or statement. See which concern you: docs/rqlite-bugs.md.",
     ),
     (
-        "backup-failed",
-        "The last job of backup.scheduled has failed, or its pod can't start.",
-        "Correct the cause. `rqchart backup --job` runs it again.",
-    ),
-    (
         "backup-held",
         "The database has started again from nothing, or has lost most of its data. The job holds the last backup from before, beyond backup.scheduled.keep.",
         "If rows are missing, restore that backup by its name. Then, or if the loss was intended, run `rqchart backup --let-go NAME`. The warning ends with the next job.",
-    ),
-    (
-        "backup-volume-full",
-        "The volume for backups has no room for another one. The job deletes nothing before a new backup has passed its check, so a lower keep doesn't help.",
-        "Raise backup.scheduled.volume.size, or enlarge the PVC of existingClaim. If its StorageClass can't expand volumes, free space on its disk, or use another PVC or a store.",
-    ),
-    (
-        "backup-missed",
-        "The CronJob of backup.scheduled hasn't started a job for longer than its schedule allows.",
-        "Read the CronJob's events, and delete a job that hangs. `rqchart backup --job` makes a backup now.",
-    ),
-    (
-        "backup-claim-lost",
-        "The PersistentVolumeClaim (PVC) with the scheduled backups is gone, or is being deleted.",
-        "Save the database with `rqchart backup -o FILE`. Then apply the release again, or create the PVC of existingClaim.",
-    ),
-    (
-        "backup-secret-missing",
-        "A Secret with the credentials of a store or with the encryption key is missing, or lacks a key.",
-        "Create it again. Earlier backups open only with the encryption key that they were made with.",
     ),
     (
         "cpu-throttled",
@@ -316,18 +336,13 @@ pub(super) const WARNINGS: &[Row] = &[
         "Give the pods more CPU, or raise Raft's timeouts: docs/operations.md#rqliteleaderchanging.",
     ),
     (
-        "upload-failed",
-        "The leader can't upload the backups of backup.automatic.",
-        "Correct the bucket, its credentials or the network policy. Pods read new credentials only when they restart. If long reads prevent the uploads, set backup.automatic.vacuum.",
-    ),
-    (
         "upload-kept",
         "The cluster is new or has adopted copied disks, and didn't start from the upload of backup.automatic. A pod has stored that upload under another name, because the cluster overwrites it.",
         "If rows are missing, run the printed commands, which load it. Otherwise run the command in the message, which ends the warning: docs/backups.md#automatic-uploads.",
     ),
     (
         "upload-not-kept",
-        "The cluster is new or has adopted copied disks, and no pod could read the upload of backup.automatic, or store it under another name. The cluster overwrites it.",
+        "The cluster has started with the scripts of an older rqchart, and no pod could read the upload of backup.automatic, or store it under another name. The cluster overwrites it.",
         "If you need its rows, copy the object or its earlier version at once. For the next time, give the keys the permissions in docs/backups.md#automatic-uploads.",
     ),
     (

@@ -146,15 +146,19 @@ fn a_package_has_one_folder_with_readable_files() {
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/alive.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/ask.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/backup.sh
+    -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/catch-up.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/draft.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/env.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/fetch.sh
+    -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/hold-uploads.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/init.sh
+    -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/linger.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/old-upload.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/owner.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/prune.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/ready.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/restore.sh
+    -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/resume-uploads.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/rotate.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/snapshots.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/space.sh
@@ -220,7 +224,7 @@ fn create_refuses_folders_with_files() {
     file
     used/mine
     $ mkdir empty && rqchart create empty && ls empty
-    Wrote a copy of the built-in chart to empty: 66 files. A copy gets no later fixes, but a chart from --extend does.
+    Wrote a copy of the built-in chart to empty: 70 files. A copy gets no later fixes, but a chart from --extend does.
     To render it: rqchart template rqdb --chart empty
     Chart.yaml
     LICENSE

@@ -95,7 +95,7 @@ fn all_unusable_files_are_reported_together() {
     ! error: there can be one release name, not both "one" and "two"; files end in .yaml, .yml or .json, or contain a slash
     exit 2
     $ rqchart create own; rqchart lint own/
-    Wrote a copy of the built-in chart to own: 66 files. A copy gets no later fixes, but a chart from --extend does.
+    Wrote a copy of the built-in chart to own: 70 files. A copy gets no later fixes, but a chart from --extend does.
     To render it: rqchart template rqdb --chart own
     ! error: own/ is a chart: to check values with it, write --chart own/
     exit 2

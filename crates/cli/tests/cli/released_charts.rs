@@ -15,7 +15,7 @@ use rqchart::internal::chart;
 use rqchart::internal::chart::embedded_file;
 use rqchart_core::internal::topology::checksum;
 use serde::Deserialize as _;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::sample::sample;
 use crate::workdir::Workdir;
@@ -274,12 +274,41 @@ const MORE_VALUES: [&str; 4] = [
     "--set initSql.configMapName=schema,initSql.key=a,storage.ephemeral=true",
 ];
 
+/// Takes back the changes of the rqlite container for which CHANGELOG.md announces one restart.
+fn undo_announced_changes(container: &mut Value, manifests: &str) {
+    // The only released values that set the interval themselves also set this one.
+    let has_own_interval = manifests.contains("-auto-vacuum-int");
+    let fields = container.as_object_mut().expect("it is a container");
+    for list in ["args", "env"] {
+        let entries = fields[list].as_array_mut().expect("the chart has an entry in both");
+        entries
+            .retain(|it| it["name"] != "RQCHART_THREAD_STACKS" && (has_own_interval || it != "-auto-optimize-int=0s"));
+        if entries.is_empty() {
+            fields.remove(list);
+        }
+    }
+    for (name, probe) in fields.iter_mut().filter(|(name, _)| name.ends_with("Probe")) {
+        let Some(command) = probe.pointer_mut("/exec/command").and_then(Value::as_array_mut) else { continue };
+        if command.pop_if(|word| word == "caught-up").is_some() {
+            *probe = json!({
+                "httpGet": { "path": "/readyz?noleader", "port": "http" }, "periodSeconds": 1, "timeoutSeconds": 5,
+                "failureThreshold": probe["failureThreshold"],
+            });
+        } else if command.pop_if(|word| word == "linger").is_some() && name == "livenessProbe" {
+            probe["timeoutSeconds"] = json!(probe["timeoutSeconds"].as_u64().expect("it has one") - 120);
+        }
+    }
+}
+
 /// Returns a checksum of the [`FIXED_FIELDS`] that some values render with the built-in chart.
 fn fixed_fields(workdir: &Workdir, flags: &str) -> String {
     let manifests = render_accepting(workdir, flags);
     let mut fields = BTreeSet::new();
     for document in serde_yaml::Deserializer::from_str(&with_released_rqlite(&manifests)) {
         let mut object = Value::deserialize(document).expect("manifests are YAML");
+        if object["kind"] == "StatefulSet" {
+            undo_announced_changes(&mut object["spec"]["template"]["spec"]["containers"][0], &manifests);
+        }
         object.sort_all_objects();
         for (kind, keys) in FIXED_FIELDS.iter().filter(|(kind, _)| object["kind"] == *kind) {
             let name = &object["metadata"]["name"];

@@ -70,7 +70,7 @@ pub const BUGS: &[Bug] = &[
     ),
     fixed(2782, (3, 3),
         "A recovery with `rqlite.foreignKeys` applies the log without foreign keys: deletes don't cascade, and refused rows appear.",
-        User("Run `PRAGMA foreign_key_check` after the recovery. `lint` reminds you."),
+        User("Use `rqchart recover`, which takes a snapshot first, and lists rows without a parent. After another recovery, run `PRAGMA foreign_key_check`."),
     ),
     fixed(2783, (3, 3),
         "Writes with `RETURNING` through `/db/request` don't count as changes, so `backup.automatic` may not upload them.",

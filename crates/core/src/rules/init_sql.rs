@@ -35,7 +35,7 @@ pub(super) fn with_restore(topology: &Topology, findings: &mut Vec<Finding>) {
     }
 }
 
-/// Pod 0 keeps an upload under another name. But its keys may only allow writing, or the store may be down.
+/// Pod 0 keeps the upload under another name, but doesn't load it.
 pub(super) fn with_uploads(topology: &Topology, findings: &mut Vec<Finding>) {
     let (backup, settings) = (&topology.backup, &topology.settings);
     let outlasts_disk = |(_, place): &(&str, Place)| match place {
@@ -44,8 +44,8 @@ pub(super) fn with_uploads(topology: &Topology, findings: &mut Vec<Finding>) {
     };
     let runs = settings.init_sql.sources() > 0 && backup.begins_with.is_empty();
     if runs && backup.uploads.first().is_some_and(outlasts_disk) && !settings.backup.automatic.timestamp {
-        let message = "if all disks are lost and pod 0 can't read the upload of backup.automatic, the rows of initSql overwrite that only backup";
-        let hint = "set backup.automatic.timestamp to true. Or, after the first upload, replace initSql by restore from the same object";
+        let message = "if all disks are lost, clients get the rows of initSql until somebody loads the kept upload of backup.automatic";
+        let hint = "after the first upload, replace initSql by restore from the same object";
         findings.warning(Code::Contradiction, "/initSql", message).hint(hint);
     }
 }
@@ -76,11 +76,11 @@ pub(super) fn hazards(topology: &Topology, findings: &mut Vec<Finding>) {
 /// The private node of `init.sh` would crash at each attempt.
 pub(super) fn depth(topology: &Topology, findings: &mut Vec<Finding>) {
     let (name, value) = LARGE_STACKS;
-    if topology.voters.pod.extra_env().iter().any(|it| it.name.as_str() == name && it.value.as_deref() == Some(value)) {
+    if topology.voters.pod.env.iter().any(|it| it.name.as_str() == name && it.value.as_deref() == Some(value)) {
         return;
     }
     if let Some((line, risk)) = statements(topology).find_map(|it| Some((it.line, sql::too_deep(it.text)?))) {
-        let hint = format!("write the rows with VALUES, or add {{name: {name}, value: {value}}} to extraEnv");
+        let hint = format!("write the rows with VALUES, or remove {name} from extraEnv");
         findings.warning(Code::InvalidValue, "/initSql/text", format!("line {line} of the SQL: {risk}")).hint(hint);
     }
 }

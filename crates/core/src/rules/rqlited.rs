@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use crate::diagnostic::{Code, Finding, MAX_FINDINGS, Report, closest, dotted};
-use crate::rqlited::{FLAGS, Flag, Kind, Version};
+use crate::opt_outs::AUTO_VACUUM;
+use crate::rqlited::{FLAGS, Flag, Kind, MIN_VERSION, Version};
 use crate::settings::Duration;
-use crate::topology::{Argument, RaftTuning, Topology, flag_name, lies_in};
+use crate::topology::{AUTO_OPTIMIZE, Argument, RaftTuning, Topology, flag_name, is_never, lies_in};
 
 /// The flags that the start script sets for each pod. A second value from `extraArgs` would override them.
 const RESERVED_FLAGS: &[&str] = &[
@@ -50,8 +51,6 @@ const FLAGS_OF_SETTINGS: &[(&str, &str)] = &[
 /// The flags that change only the performance or the log of a node. No rule, no script and no other node depends on them,
 /// and they don't change the answers of the database.
 const TUNING_FLAGS: &[&str] = &[
-    "auto-optimize-int",
-    "auto-vacuum-int",
     "db-max-ro-conns",
     "raft-log-level",
     "raft-snap",
@@ -62,8 +61,6 @@ const TUNING_FLAGS: &[&str] = &[
     "write-queue-tx",
 ];
 
-/// The oldest version that the scripts support. A tag with a lower number may not be a version of rqlite at all.
-const MIN_VERSION: Version = Version { major: 8, minor: 0, patch: 0 };
 /// The oldest version that the chart is tested with.
 const MIN_TESTED_VERSION: Version = Version { major: 10, minor: 0, patch: 0 };
 /// The newest version whose flags are in the table. Later ones can have more.
@@ -149,6 +146,25 @@ fn flag_of_setting(argument: &Argument) -> Option<&'static (&'static str, &'stat
 /// Whether one of the two rules above reports the argument. Its value doesn't matter then.
 fn is_rejected(argument: &Argument) -> bool {
     RESERVED_FLAGS.contains(&argument.flag()) || (is_extra(argument) && flag_of_setting(argument).is_some())
+}
+
+/// These run outside of the Raft log, at other times in each pod.
+pub(super) fn local_changes(topology: &Topology, findings: &mut Vec<Finding>) {
+    if topology.cluster.replicas == 1 && topology.readers.is_none() {
+        return;
+    }
+    let is_interval = |value: &str| Kind::Duration.takes(value) && !is_never(value);
+    for argument in topology.voters.arguments.iter().filter(|argument| argument.value().is_some_and(is_interval)) {
+        if argument.flag() == "auto-vacuum-int" && !topology.settings.allow_auto_vacuum {
+            let hint = AUTO_VACUUM.hint("remove it, and send VACUUM as a write instead");
+            findings.error(Code::InvalidValue, &argument.setting, AUTO_VACUUM.risk).hint(hint);
+        } else if argument.flag() == AUTO_OPTIMIZE {
+            let message =
+                "each pod gets other statistics and chooses other indexes, so a write can give them different rows";
+            let hint = "remove it, and send ANALYZE as a write now and then: rqchart shell -c ANALYZE";
+            findings.warning(Code::InvalidValue, &argument.setting, message).hint(hint);
+        }
+    }
 }
 
 /// If a flag is set twice, rqlited uses the last value.

@@ -262,8 +262,8 @@ rules! {
         "The SQL for the first start comes from several places, or is too long."
     init_sql::with_restore "init-sql-with-restore" [UnusedValue]
         "The SQL for the first start never runs, because a new cluster restores a backup."
-    init_sql::with_uploads "init-sql-with-uploads" [Contradiction]
-        "After the loss of all disks, the rows of the SQL for the first start could overwrite the only upload."
+    init_sql::with_uploads "init-sql-with-uploads" [Contradiction] advice
+        "After the loss of all disks, the SQL for the first start runs again, although an upload has the rows. This doesn't fail `--strict`."
     init_sql::pragmas "init-sql-pragmas" [UnusedValue]
         "The SQL for the first start begins with a PRAGMA that rqlite sets itself."
     init_sql::hazards "init-sql-not-deterministic" [InvalidValue]
@@ -298,6 +298,8 @@ rules! {
         "This version of rqlited doesn't know a flag."
     rqlited::flag_values "flag-values" [InvalidValue]
         "rqlited can't parse the value of a flag."
+    rqlited::local_changes "changes-outside-raft" [InvalidValue]
+        "Each pod vacuums or optimizes its database by itself, so the pods can end up with different rows."
     rqlited::raft_timeouts "raft-timeouts" [InvalidValue]
         "Raft refuses these timeouts."
     rqlited::paths "flag-paths" [DanglingReference]

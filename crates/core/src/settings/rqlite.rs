@@ -1,6 +1,6 @@
 //! Settings of rqlited, each with its command line flag.
 //!
-//! null leaves the flag out, so rqlited's own default applies. The texts name the defaults of 10.2.
+//! null leaves the flag out, so rqlited's own default applies, except for `autoOptimizeInterval`. The texts name the defaults of 10.2.
 
 use std::fmt;
 
@@ -48,10 +48,13 @@ pub struct Database {
     /// How many reads a node serves at once. 0 means no limit, null means 256.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "roll", "flag": "-db-max-ro-conns", "unit": "connections", "since": "10.0.3" }))]
     pub max_read_only_connections: Option<Int<0, 1_000_000>>,
-    /// How often each node returns unused space to the disk (VACUUM). Writes wait meanwhile, and the disk needs room for two more copies of the database. null or 0s means never.
+    /// How often each node returns unused space to the disk (VACUUM). It can renumber rowids, so several pods need allowAutoVacuum. Writes wait meanwhile, and the disk needs room for two more copies of the database. null or 0s means never.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "roll", "flag": "-auto-vacuum-int", "unit": "duration", "since": "8.17.0", "docs": "https://rqlite.io/docs/guides/performance/" }))]
     pub auto_vacuum_interval: Option<Duration>,
-    /// How often each node updates SQLite's statistics for queries (PRAGMA optimize). 0s means never, null means 24h.
+    /// Accepts autoVacuumInterval with several pods. That is safe only if each table has an INTEGER PRIMARY KEY, or is WITHOUT ROWID.
+    #[schemars(extend("x-rqchart" = { "level": "expert", "group": "rqlite", "effect": "none" }))]
+    pub allow_auto_vacuum: bool,
+    /// How often each node updates SQLite's statistics for queries (PRAGMA optimize). Nodes do that at different times, so a write without ORDER BY can give them different rows. null or 0s means never.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "roll", "flag": "-auto-optimize-int", "unit": "duration", "since": "8.30.0", "docs": "https://rqlite.io/docs/guides/performance/" }))]
     pub auto_optimize_interval: Option<Duration>,
 }

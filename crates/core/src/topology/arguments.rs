@@ -8,8 +8,16 @@ use super::certificates::tls_mount;
 use super::generated::NODE_SERVER_NAME;
 use super::{Access, Backup, Cdc, extensions, otlp};
 use crate::diagnostic::pointer;
-use crate::rqlited::{Flag, Version};
+use crate::rqlited::{Flag, MIN_VERSION, Version, parse_millis};
 use crate::settings::{Duration, Membership, Otlp, Rqlite, Tls, Values};
+
+/// The flag that says how often rqlited runs `PRAGMA optimize`. Without it, rqlited does that once a day.
+pub const AUTO_OPTIMIZE: &str = "auto-optimize-int";
+
+/// Whether the value of a flag is an interval that means never.
+pub fn is_never(interval: &str) -> bool {
+    parse_millis(interval).is_some_and(|millis| millis <= 0.0)
+}
 
 /// An argument of rqlited.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -103,8 +111,8 @@ const NOT_FOR_READERS: &[&str] =
     &["cdc-config", "http-adv-addr", "raft-reap-node-timeout", "raft-reap-read-only-node-timeout"];
 
 /// Returns the arguments for the reader pool.
-pub(super) fn resolve_for_readers(values: &Values, access: &Access) -> Vec<Argument> {
-    let mut arguments = resolve(values, access, None, None, None);
+pub(super) fn resolve_for_readers(values: &Values, access: &Access, version: Option<Version>) -> Vec<Argument> {
+    let mut arguments = resolve(values, access, None, None, version);
     arguments.retain(|argument| !NOT_FOR_READERS.contains(&argument.flag()));
     arguments
 }
@@ -125,16 +133,20 @@ pub(super) fn resolve(
     if let Some(backup) = backup {
         backup_flags(&mut line, backup);
     }
-    rqlite_flags(&mut line, &values.rqlite);
+    let version = version.filter(|version| *version >= MIN_VERSION);
+    let is_known = |name: &str| Flag::find(name).zip(version).map(|(flag, version)| flag.is_known_to(version));
+    let is_extra = |name: &str| values.extra_args.iter().any(|argument| flag_name(argument.as_str()) == name);
+    // Each node would optimize by itself, and then choose other indexes.
+    let never_optimizes = is_known(AUTO_OPTIMIZE) != Some(false) && !is_extra(AUTO_OPTIMIZE);
+    rqlite_flags(&mut line, &values.rqlite, never_optimizes.then_some("0s"));
     let extensions = extensions::paths(values);
     line.flag("/rqlite/extensions", "extensions-path", (!extensions.is_empty()).then(|| extensions.join(",")));
     // start.sh passes this flag on to voters only, because a non-voter exits with it.
     let endpoint = if values.cdc.endpoint.is_some() { "/cdc/endpoint" } else { "/cdc/endpointSecret" };
     line.flag(endpoint, "cdc-config", cdc.map(|cdc| &cdc.path));
     // Without this user, followers never empty their queue of changes.
-    let has_flag = Flag::find("cdc-as").zip(version).is_some_and(|(flag, version)| flag.is_known_to(version));
-    let is_set = values.extra_args.iter().any(|argument| flag_name(argument.as_str()) == "cdc-as");
-    line.flag(endpoint, "cdc-as", cdc.filter(|_| access.authenticates && has_flag && !is_set).map(|_| MEMBER_USER));
+    let needs_user = access.authenticates && is_known("cdc-as") == Some(true) && !is_extra("cdc-as");
+    line.flag(endpoint, "cdc-as", cdc.filter(|_| needs_user).map(|_| MEMBER_USER));
     otlp_flags(&mut line, &values.metrics.otlp);
     for (index, flag) in values.extra_args.iter().enumerate() {
         let setting = pointer("/extraArgs", &index.to_string());
@@ -194,13 +206,14 @@ fn backup_flags(line: &mut CommandLine, backup: &Backup) {
     }
 }
 
-fn rqlite_flags(line: &mut CommandLine, rqlite: &Rqlite) {
+fn rqlite_flags(line: &mut CommandLine, rqlite: &Rqlite, default_optimize_interval: Option<&str>) {
     let Rqlite { foreign_keys, extensions: _, database, raft, write_queue, http, cluster, profiles } = rqlite;
     let if_true = |is_set: bool| is_set.then_some(true);
     line.flag("/rqlite/foreignKeys", "fk", if_true(*foreign_keys));
     line.flag("/rqlite/database/maxReadOnlyConnections", "db-max-ro-conns", database.max_read_only_connections);
     line.flag("/rqlite/database/autoVacuumInterval", "auto-vacuum-int", database.auto_vacuum_interval.as_ref());
-    line.flag("/rqlite/database/autoOptimizeInterval", "auto-optimize-int", database.auto_optimize_interval.as_ref());
+    let optimize_interval = database.auto_optimize_interval.as_ref().map(Duration::as_str);
+    line.flag("/rqlite/database/autoOptimizeInterval", AUTO_OPTIMIZE, optimize_interval.or(default_optimize_interval));
 
     line.flag("/rqlite/raft/logLevel", "raft-log-level", raft.log_level);
     line.flag("/rqlite/raft/heartbeatTimeout", "raft-heartbeat-timeout", raft.heartbeat_timeout.as_ref());
@@ -321,7 +334,21 @@ mod tests {
     #[test]
     fn default_values_set_few_flags() {
         let defaults: Vec<_> = resolved(&json!({})).into_iter().map(|argument| argument.text).collect();
-        assert_eq!(defaults, ["-raft-reap-node-timeout=5m", "-raft-reap-read-only-node-timeout=5m"]);
+        assert_eq!(
+            defaults,
+            ["-raft-reap-node-timeout=5m", "-raft-reap-read-only-node-timeout=5m", "-auto-optimize-int=0s"]
+        );
+    }
+
+    #[test]
+    fn optimizing_is_turned_off_once_and_only_if_rqlited_knows_the_flag() {
+        let intervals = |values: Value| {
+            let arguments = resolved(&values).into_iter().filter(|argument| argument.flag() == AUTO_OPTIMIZE);
+            arguments.map(|argument| argument.text).collect::<Vec<_>>()
+        };
+        assert_eq!(intervals(json!({ "image": { "tag": "custom" } })), ["-auto-optimize-int=0s"]);
+        assert_eq!(intervals(json!({ "extraArgs": ["-auto-optimize-int=1h"] })), ["-auto-optimize-int=1h"]);
+        assert!(intervals(json!({ "image": { "tag": "8.29.0" } })).is_empty());
     }
 
     #[test]

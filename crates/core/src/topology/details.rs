@@ -87,6 +87,8 @@ pub struct Settings {
     pub extensions: Vec<Extension>,
     /// `rqlite.database.maxReadOnlyConnections`.
     pub(crate) read_connections: Option<i64>,
+    /// `rqlite.database.allowAutoVacuum`.
+    pub(crate) allow_auto_vacuum: bool,
     /// The settings of `rqlite.raft`.
     pub raft: Raft,
     /// The settings of `cdc`.

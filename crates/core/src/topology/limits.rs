@@ -4,7 +4,7 @@ use super::{Backup, Place, PodSet, Scheduled, Topology, lies_in};
 use crate::capacity::{Capacity, Limit, Resource};
 use crate::settings::Quantity;
 
-/// The name and the value of the variable of `extraEnv` with which `start.sh` gives rqlited's threads large stacks.
+/// The name and the value of the variable with which `start.sh` gives rqlited's threads large stacks.
 pub const LARGE_STACKS: (&str, &str) = ("RQCHART_THREAD_STACKS", "large");
 
 impl Capacity {

@@ -6,11 +6,12 @@ use serde::Serialize;
 use serde_json::json;
 
 use super::container::{SCRIPTS, image_reference};
+use super::limits::LARGE_STACKS;
 use super::paths::lies_in;
 use super::shared::SharedParts;
 use super::{Mount, Probes, Scheduling, SideCar, extensions, hooks, otlp};
 use crate::settings::{
-    Container, ContainerSecurity, DnsConfig, DnsPolicy, EnvFrom, EnvVar, HostAlias, Lifecycle, NamedObject,
+    Container, ContainerSecurity, DnsConfig, DnsPolicy, EnvFrom, EnvName, EnvVar, HostAlias, Lifecycle, NamedObject,
     PodSecurity, PullPolicy, ReadinessGate, Resources, TerminationMessagePolicy, Values, VolumeMount,
 };
 
@@ -164,7 +165,8 @@ impl Pod {
         let SharedParts { release, metadata, access, exporter, backup, .. } = parts;
         let image = &values.image;
         let tag = image.tag(&release.chart.app_version);
-        let backup_env = backup.map_or(&[][..], |backup| &backup.environment);
+        let backup_env = backup.into_iter().flat_map(|backup| backup.environment.iter().cloned());
+        let own_env: Vec<_> = backup_env.chain(stacks_variable(values)).collect();
         Self {
             image: image_reference(&image.registry, &image.repository, tag, image.digest.as_ref()),
             pull_policy: image.pull_policy,
@@ -184,8 +186,8 @@ impl Pod {
             create_service_account: values.service_account.create,
             service_account_annotations: metadata.annotations_with(&values.service_account.annotations),
             conduct: Conduct::resolve(values),
-            env: backup_env.iter().chain(&values.extra_env).cloned().collect(),
-            own_env: backup_env.len(),
+            own_env: own_env.len(),
+            env: [own_env, values.extra_env.clone()].concat(),
             volumes: values.extra_volumes.clone(),
             volume_mounts: values.extra_volume_mounts.clone(),
             side_cars: exporter.iter().map(|exporter| exporter.container.clone()).collect(),
@@ -215,6 +217,13 @@ impl Pod {
             || self.extra_env().iter().any(|variable| variable.value_from.is_some())
             || probes.into_iter().flatten().any(|probe| probe.is_foreign)
     }
+}
+
+/// Returns the variable for large stacks, unless `extraEnv` sets it.
+fn stacks_variable(values: &Values) -> Option<EnvVar> {
+    let (name, value) = LARGE_STACKS;
+    let is_set = values.extra_env.iter().any(|variable| variable.name.as_str() == name);
+    (!is_set).then(|| EnvVar { name: EnvName::known(name), value: Some(value.to_owned()), value_from: None })
 }
 
 /// Returns the chart's volumes in the order in which they are rendered.

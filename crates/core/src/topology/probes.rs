@@ -8,7 +8,11 @@ use super::container::SCRIPTS;
 use crate::settings::{self, Formation, Int, Object, Values};
 
 /// The shortest timeout, in seconds, of the probes that run `alive.sh` and `ready.sh`. One run of `ready.sh` can linger for 20 s of it.
-pub const MIN_SCRIPT_TIMEOUT: i64 = 30;
+const MIN_SCRIPT_TIMEOUT: i64 = 30;
+/// For how many seconds one run of `alive.sh` lingers, and one run of the startup probe waits for the log.
+const LONG_RUN: i64 = 120;
+/// The argument with which one run of a script repeats its check.
+const LINGER: &str = "linger";
 
 /// The probes of the rqlite container.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -104,55 +108,96 @@ struct ChartProbe {
     failures: i64,
 }
 
+impl ChartProbe {
+    /// A script that lingers needs a longer timeout, and ignores the period. So it does only if the values leave both alone.
+    fn lingering(self, changes: Option<&settings::Probe>, name: &str, timeout: i64) -> Self {
+        let allows_it = |it: &settings::Probe| {
+            it.handler.is_none()
+                && it.timeout_seconds.is_none_or(|seconds| seconds.get() >= timeout)
+                && it.period_seconds.is_none_or(|seconds| seconds.get() == self.period)
+        };
+        if changes.is_some_and(allows_it) { Self { handler: script(name, &[LINGER]), timeout, ..self } } else { self }
+    }
+}
+
+fn script(name: &str, arguments: &[&str]) -> Value {
+    let path = format!("{SCRIPTS}/{name}");
+    let command: Vec<_> = ["sh", &path].into_iter().chain(arguments.iter().copied()).collect();
+    json!({ "exec": { "command": command } })
+}
+
+fn request(path: &str, access: &Access) -> Value {
+    if access.https {
+        json!({ "httpGet": { "path": path, "port": "http", "scheme": "HTTPS" } })
+    } else {
+        json!({ "httpGet": { "path": path, "port": "http" } })
+    }
+}
+
+/// Returns the shortest timeout, in seconds, that one of the chart's handlers needs. `handler` is its command or its path.
+pub fn needed_timeout(probe: &str, handler: &str) -> Option<i64> {
+    let handler = handler.strip_prefix("sh ").and_then(|it| it.strip_prefix(SCRIPTS)).unwrap_or(handler);
+    match (probe, handler) {
+        ("startupProbe", "/readyz?noleader" | "/ready.sh answers")
+        | ("readinessProbe", "/readyz?sync&timeout=3s" | "/ready.sh synced") => Some(5),
+        ("livenessProbe", "/alive.sh") | ("readinessProbe", "/ready.sh" | "/ready.sh linger") => {
+            Some(MIN_SCRIPT_TIMEOUT)
+        }
+        ("livenessProbe", "/alive.sh linger") | ("startupProbe", "/ready.sh answers caught-up") => {
+            Some(LONG_RUN + MIN_SCRIPT_TIMEOUT)
+        }
+        _ => None,
+    }
+}
+
 impl Probes {
     pub(super) fn resolve(values: &Values, access: &Access) -> Self {
-        let script = |name: &str, argument: Option<&str>| {
-            let path = format!("{SCRIPTS}/{name}");
-            let command: Vec<_> = ["sh", &path].into_iter().chain(argument).collect();
-            json!({ "exec": { "command": command } })
-        };
-        // An HTTP request by the kubelet costs no process in the pod. Where it may not ask, ready.sh does.
-        let request = |path: &str, argument: &str| match (access.lets_kubelet_ask(), access.https) {
-            (true, true) => json!({ "httpGet": { "path": path, "port": "http", "scheme": "HTTPS" } }),
-            (true, false) => json!({ "httpGet": { "path": path, "port": "http" } }),
-            (false, _) => script("ready.sh", Some(argument)),
-        };
-        let startup = ChartProbe {
-            check: ProbeCheck::Answers,
-            handler: request("/readyz?noleader", "answers"),
-            period: 1,
-            timeout: 5,
-            // rqlited opens its port before it restores its database from a snapshot, so the size doesn't matter. With older
-            // scripts, pod 0 opens it only after it has downloaded the backup to start from.
-            failures: 300 + values.restore.download_seconds().unwrap_or(0),
-        };
         // The scripts ask their own pod three times, and once more briefly, and each pod that may vote once. ask.sh waits this long.
         // They must end before the kubelet kills them, because a killed script leaves dead processes behind.
         let patience = if access.authenticates || access.https { 4 } else { 2 };
         let timeout = ((3 + values.max_voters.get()) * patience + 2).max(MIN_SCRIPT_TIMEOUT);
+        // An HTTP request by the kubelet costs no process in the pod. But it doesn't tell whether the log is applied, so the
+        // startup probe must wait for that, without a limit from the values.
+        let kubelet_checks_readiness = values.formation == Formation::Parallel
+            && access.lets_kubelet_ask()
+            && values.startup_probe == Some(settings::Probe::default())
+            && values.readiness_probe.as_ref().is_some_and(|probe| probe.handler.is_none());
+        let (handler, startup_timeout) = if kubelet_checks_readiness {
+            (script("ready.sh", &["answers", "caught-up"]), LONG_RUN + 4 * timeout)
+        } else if access.lets_kubelet_ask() {
+            (request("/readyz?noleader", access), 5)
+        } else {
+            (script("ready.sh", &["answers"]), 5)
+        };
+        let startup = ChartProbe {
+            check: ProbeCheck::Answers,
+            handler,
+            period: 1,
+            timeout: startup_timeout,
+            // rqlited opens its port before it restores its database from a snapshot, so the size doesn't matter. With older
+            // scripts, pod 0 opens it only after it has downloaded the backup to start from.
+            failures: 300 + values.restore.download_seconds().unwrap_or(0),
+        };
         let liveness = ChartProbe {
             check: ProbeCheck::AliveScript,
-            handler: script("alive.sh", None),
+            handler: script("alive.sh", &[]),
             period: 10,
             timeout,
             failures: 3,
-        };
+        }
+        .lingering(values.liveness_probe.as_ref(), "alive.sh", LONG_RUN + timeout);
+        let readiness = |check, handler, timeout| ChartProbe { check, handler, period: 2, timeout, failures: 2 };
         let readiness = match values.formation {
-            Formation::Ordered => ChartProbe {
-                check: ProbeCheck::ReadyScript,
-                handler: script("ready.sh", None),
-                period: 2,
+            Formation::Ordered => readiness(ProbeCheck::ReadyScript, script("ready.sh", &[]), timeout).lingering(
+                values.readiness_probe.as_ref(),
+                "ready.sh",
                 timeout,
-                failures: 2,
-            },
-            Formation::Parallel => ChartProbe {
-                check: ProbeCheck::Synced,
-                handler: request("/readyz?sync&timeout=3s", "synced"),
-                period: 2,
-                // The script sends two requests, the first one for the version.
-                timeout: if access.lets_kubelet_ask() { 5 } else { 10 },
-                failures: 2,
-            },
+            ),
+            Formation::Parallel if kubelet_checks_readiness => {
+                readiness(ProbeCheck::Synced, request("/readyz?sync&timeout=3s", access), 5)
+            }
+            // The script sends two requests, the first one for the version.
+            Formation::Parallel => readiness(ProbeCheck::Synced, script("ready.sh", &["synced"]), 10),
         };
         Self {
             startup: values.startup_probe.as_ref().map(|changes| Probe::resolve(changes, &startup)),
@@ -216,9 +261,41 @@ mod tests {
     #[test]
     fn a_liveness_check_may_wait_for_each_silent_voter_before_it_fails() {
         let timeout = |values: &Value| resolved(values).voters.pod.probes.liveness.clone().unwrap().timeout_seconds;
-        assert_eq!(timeout(&json!({})), 30);
-        assert_eq!(timeout(&json!({ "maxVoters": 15 })), 38);
-        assert_eq!(timeout(&json!({ "maxVoters": 15, "auth": { "existingSecret": "users" } })), 74);
+        assert_eq!(timeout(&json!({})), 150);
+        assert_eq!(timeout(&json!({ "maxVoters": 15 })), 158);
+        assert_eq!(timeout(&json!({ "maxVoters": 15, "auth": { "existingSecret": "users" } })), 194);
+    }
+
+    /// Returns the ends of the commands of the startup, liveness and readiness probes. A request has none.
+    fn commands(values: &Value) -> [String; 3] {
+        let probes = resolved(values).voters.pod.probes.clone();
+        [probes.startup, probes.liveness, probes.readiness].map(|probe| {
+            let handler = Value::from(probe.map(|it| it.handler).unwrap_or_default());
+            let words = handler["exec"]["command"].as_array().into_iter().flatten().skip(1).filter_map(Value::as_str);
+            words.collect::<Vec<_>>().join(" ").replace("/etc/rqlite/", "")
+        })
+    }
+
+    #[test]
+    fn a_script_lingers_only_with_the_time_and_period_of_the_chart() {
+        assert_eq!(commands(&json!({})), ["", "alive.sh linger", "ready.sh linger"]);
+        let changed = |probe: Value| commands(&json!({ "livenessProbe": probe, "readinessProbe": probe }));
+        assert_eq!(
+            changed(json!({ "timeoutSeconds": 30, "failureThreshold": 1 })),
+            ["", "alive.sh", "ready.sh linger"]
+        );
+        assert_eq!(changed(json!({ "timeoutSeconds": 29 })), ["", "alive.sh", "ready.sh"]);
+        assert_eq!(changed(json!({ "periodSeconds": 1 })), ["", "alive.sh", "ready.sh"]);
+    }
+
+    #[test]
+    fn in_a_parallel_formation_one_probe_always_waits_for_the_log() {
+        let parallel = |key: &str, value: Value| commands(&json!({ "formation": "parallel", key: value }));
+        assert_eq!(parallel("replicas", json!(3)), ["ready.sh answers caught-up", "alive.sh linger", ""]);
+        for startup in [Value::Null, json!({ "failureThreshold": 9 })] {
+            assert_eq!(parallel("startupProbe", startup), ["", "alive.sh linger", "ready.sh synced"]);
+        }
+        assert_eq!(parallel("auth", json!({ "generate": true }))[2], "ready.sh synced");
     }
 
     #[test]

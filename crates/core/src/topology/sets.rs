@@ -89,10 +89,11 @@ impl PodSet {
         let members = members::resolve(Component::Reader, count, parts.cluster, parts.names);
         let parts = SharedParts { backup: None, cdc: None, ..parts };
         let reader_values = readers.merge_into(values);
+        let version = reader_values.image.version(&parts.release.chart.app_version);
         Some(Self {
             replicas,
             budget: readers.pod_disruption_budget.as_ref().map(Budget::for_readers),
-            arguments: arguments::resolve_for_readers(&reader_values, parts.access),
+            arguments: arguments::resolve_for_readers(&reader_values, parts.access, version),
             overrides: readers.overrides(),
             ..Self::resolve(&reader_values, parts, Component::Reader, members)
         })

@@ -22,6 +22,7 @@ mod resume;
 mod revert;
 mod rollback;
 mod run;
+mod statistics;
 mod stranded_pods;
 mod takeover;
 
@@ -204,7 +205,12 @@ impl Cluster {
         let history = self.own_history(&desired.release).await?;
         change::check_request(desired, self.namespace(), &history)?;
         let desired = &desired.clone().with_kept_sizes(&history).without_idle_changes(&history);
-        change::decide(desired, options, Box::pin(self.gather_facts(desired, options, history)).await?)
+        let whole = change::decide(desired, options, Box::pin(self.gather_facts(desired, options, history)).await?)?;
+        let Some(older) = &whole.with_older_pods() else { return Ok(whole) };
+        let facts = Box::pin(self.gather_facts(older, options, whole.history.clone())).await?;
+        let mut repair = change::decide(older, options, facts)?;
+        repair.warnings.push(change::older_pods::WARNING.to_owned());
+        Ok(if repair.kind.works_during_outage() { repair } else { whole })
     }
 }
 

@@ -15,6 +15,7 @@ use crate::connect::release::Release;
 use crate::connect::rqlite::{Download, Encoding, Node, NodeState, SNAPSHOT_FAILED};
 use crate::error::{Error, Result};
 use crate::judge::outage;
+use crate::observe::client_load::lasts;
 use crate::observe::content::{Content, Examined};
 use crate::observe::gather::LiveObservation;
 use crate::observe::integrity::Integrity;
@@ -40,11 +41,12 @@ pub struct NewestCopy {
 impl Release {
     /// Downloads the leader's database. The file appears only if SQLite finds it intact, and only its owner may read it.
     ///
-    /// A step of the progress warns if a client's transaction is open, because the backup lacks its rows. Another warns if only an
-    /// extension of the release can tell whether the file is intact, and no user may ask the pod.
+    /// A step of the progress warns if only an extension of the release can tell whether the file is intact, and no user may ask
+    /// the pod.
     ///
     /// # Errors
     /// If the file exists, there is no leader, or the backup is damaged. The error then has the diagnosis of all pods.
+    /// Also if a client's transaction has been open for three seconds. The file is kept then, but lacks acknowledged rows.
     ///
     /// # Example
     ///
@@ -56,23 +58,40 @@ impl Release {
     /// # }
     /// ```
     pub async fn back_up(&self, file: &Path) -> Result<Content> {
-        match self.back_up_leader(file).boxed().await {
+        let NewestCopy { content, gaps, .. } = self.back_up_or_diagnose(file).await?;
+        let Some(gap) = gaps.first() else { return Ok(content) };
+        Err(Error::failed(format!("{} is saved, but isn't a good backup. {gap}", file.display())))
+    }
+
+    /// Like [`back_up`](Self::back_up), but an open transaction is only a warning. Other commands may be the way out of it.
+    pub(crate) async fn back_up_committed_rows(&self, file: &Path) -> Result<Content> {
+        self.back_up_or_diagnose(file).await.map(|copy| self.warn_of_gaps(copy))
+    }
+
+    /// Like [`back_up_committed_rows`](Self::back_up_committed_rows), without a diagnosis.
+    pub(super) async fn back_up_leader(&self, file: &Path) -> Result<Content> {
+        self.copy_leader(file).await.map(|copy| self.warn_of_gaps(copy))
+    }
+
+    fn warn_of_gaps(&self, copy: NewestCopy) -> Content {
+        copy.gaps.iter().for_each(|gap| self.options.warn(gap));
+        copy.content
+    }
+
+    async fn back_up_or_diagnose(&self, file: &Path) -> Result<NewestCopy> {
+        match self.copy_leader(file).boxed().await {
             Err(damage) if damage.is_damage() => Err(self.explain_damage(damage).boxed().await),
             result => result,
         }
     }
 
-    pub(super) async fn back_up_leader(&self, file: &Path) -> Result<Content> {
+    async fn copy_leader(&self, file: &Path) -> Result<NewestCopy> {
         let attempt = || async {
             let current = self.observe().await?;
             let hint = "With --without-leader, rqchart backup saves the newest data that a pod has";
             let can_help = current.seen.leaders().count() == 0 && !current.seen.pods.is_empty();
-            let (leader, state) = current.leader().map_err(|error| if can_help { error.and(hint) } else { error })?;
-            let content = self.save(leader, state, true, file).await?;
-            if let Some(gap) = open_transaction(&current.seen, state) {
-                self.options.warn(&gap);
-            }
-            Ok(content)
+            let leader = current.leader().map_err(|error| if can_help { error.and(hint) } else { error })?;
+            self.save_leader(&current, leader, file).await
         };
         self.options.retry_while_busy(RETRIES, attempt).await
     }
@@ -129,14 +148,16 @@ impl Release {
         self.options.retry_while_busy(RETRIES, attempt).await
     }
 
+    /// A transaction that ends within three seconds is in the backup.
     async fn save_leader(
         &self,
         current: &LiveObservation,
         (leader, state): (&Node, &NodeState),
         file: &Path,
     ) -> Result<NewestCopy> {
+        let is_open = lasts(leader, state, |state| state.open_transaction).boxed().await;
         let content = self.save(leader, state, true, file).await?;
-        let gaps = Vec::from_iter(open_transaction(&current.seen, state));
+        let gaps = Vec::from_iter(open_transaction(&current.seen, state).filter(|_| is_open));
         Ok(NewestCopy { pod: leader.pod.clone(), content, gaps })
     }
 

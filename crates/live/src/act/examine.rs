@@ -7,8 +7,10 @@ use crate::connect::release::Release;
 use crate::error::Result;
 use crate::judge::comparison::Comparison;
 use crate::judge::diagnosis::{Diagnosis, diagnose};
+use crate::judge::problems::Problem;
 use crate::observe::copies::Copies;
 use crate::observe::gather::LiveObservation;
+use crate::observe::statistics;
 use crate::observe::stored_snapshot::{Snapshot, is_suspect};
 
 /// An observation with the state of each copy.
@@ -35,7 +37,11 @@ impl Release {
     pub(crate) async fn compare_rows(&self) -> Result<Comparison> {
         let current = self.observe_with_faults().boxed().await?;
         current.leader()?;
-        Ok(Comparison::new(&self.examine(current).await?.diagnosis()))
+        let statistics = statistics::differ(&current).boxed().await == Ok(true);
+        let statistics = statistics.then(|| Problem::statistics_differ(&current.seen));
+        let mut comparison = Comparison::new(&self.examine(current).await?.diagnosis());
+        comparison.statistics = statistics;
+        Ok(comparison)
     }
 
     /// Checks each database, and the stored snapshots that the next step depends on.

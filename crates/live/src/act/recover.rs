@@ -2,6 +2,7 @@
 //! Kubernetes node.
 
 mod blockers;
+mod foreign_keys;
 mod leadership;
 mod lost;
 mod rebuild;
@@ -185,6 +186,9 @@ impl Release {
         self.options.step("Waiting for all pods");
         let current = self.wait_for(|seen| recovery::check_done(seen, action)).await?;
         current.leader().map_err(|error| error.after("this step is done, but it wasn't enough"))?;
+        if matches!(action, Action::Survive { .. } | Action::GiveUp(_) | Action::Finish) {
+            Box::pin(self.report_foreign_keys(&current)).await;
+        }
         self.note_repair(None).await?;
         Box::pin(self.compare_after(recovery, current)).await
     }

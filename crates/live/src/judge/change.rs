@@ -21,6 +21,7 @@ mod losses;
 pub(crate) mod more_memory;
 mod new_secrets;
 mod obstacle;
+pub(crate) mod older_pods;
 mod options;
 pub(crate) mod others;
 mod outdated_pods;

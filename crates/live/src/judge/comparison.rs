@@ -26,6 +26,9 @@ pub struct Comparison {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub problem: Option<Problem>,
     copies: Vec<CopyState>,
+    /// The problem of pods whose statistics differ. `status` lists it.
+    #[serde(skip)]
+    pub(crate) statistics: Option<Problem>,
     /// How many voters may fail, if only those with the right rows count.
     #[serde(skip)]
     pub(crate) margin: usize,

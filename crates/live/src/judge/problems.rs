@@ -19,6 +19,7 @@ pub(crate) mod restarts;
 mod schema;
 mod snapshots;
 mod start;
+mod statistics;
 pub(crate) mod workloads;
 
 use std::collections::BTreeSet;
@@ -145,6 +146,9 @@ pub enum ProblemKind {
     HelmRecordLeft,
     UnsafeSetting,
     IncompleteUser,
+    ForeignKeysDiffer,
+    StatisticsDiffer,
+    UploadsHeld,
 }
 
 impl Problem {
@@ -158,6 +162,11 @@ impl Problem {
 
     pub(crate) fn hiding_workloads(self) -> Self {
         Self { hides_workloads: true, ..self }
+    }
+
+    /// Returns its place in the list. Backups come last among the errors, because they also fail for each of the others.
+    pub(crate) fn rank(&self) -> (bool, bool) {
+        (!self.is_error, self.is_error && backups::ERRORS.contains(&self.id))
     }
 
     fn about(self, node: &str) -> Self {
@@ -214,7 +223,7 @@ pub(crate) fn find(seen: &Observation, backups: &Backups) -> Vec<Problem> {
             distinct.push(problem);
         }
     }
-    distinct.sort_by_key(|problem| !problem.is_error);
+    distinct.sort_by_key(Problem::rank);
     distinct
 }
 

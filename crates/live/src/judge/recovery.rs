@@ -7,6 +7,8 @@ mod proposal;
 mod rebuild;
 mod relocate;
 
+use rqchart_core::internal::rqlited::{Bug, Version};
+
 use crate::connect::rqlite::NodeState;
 use crate::error::{Error, Result};
 use crate::judge::diagnosis::Diagnosis;
@@ -140,10 +142,16 @@ pub(crate) fn ends_in_transaction(pod: &str, way_out: &str) -> Error {
 }
 
 fn survival_risks(seen: &Observation) -> impl Iterator<Item = String> {
-    let unchecked = "rqlite before 10.3.3 recovers without foreign keys: run PRAGMA foreign_key_check afterwards.";
-    let unchecked = seen.pods.iter().any(|pod| pod.checks_foreign_keys).then_some(unchecked);
+    let unchecked = "This rqlite recovers without foreign keys. If a snapshot leaves log entries to apply, the recovery stops first.";
+    let unchecked = seen.states().any(|(pod, state)| ignores_foreign_keys(pod, state)).then_some(unchecked);
     let unconfirmed = "The last writes that were never confirmed to a client may be applied.";
     [unconfirmed].into_iter().chain(unchecked).map(str::to_owned)
+}
+
+/// Whether a pod enforces foreign keys, but wouldn't while it applies its log in a recovery.
+pub(crate) fn ignores_foreign_keys(pod: &SeenPod, state: &NodeState) -> bool {
+    let bug = Bug::find(2782).expect("it is in the table");
+    pod.checks_foreign_keys && Version::from_tag(&state.version).is_none_or(|version| bug.affects(version))
 }
 
 /// A pod with an older log must not lead: the others would join it, and keep rows that it doesn't have.

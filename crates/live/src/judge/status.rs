@@ -114,8 +114,17 @@ pub enum Role {
 }
 
 impl Status {
-    /// Adds what a comparison has found. Its diagnosis replaces the guesses that were made without reading a database.
+    /// Adds what a comparison has found.
     pub(crate) fn add_comparison(&mut self, rows: &Comparison) {
+        self.add_diagnosis(rows);
+        if let Some(statistics) = rows.statistics.clone() {
+            self.problems.insert(self.problems.iter().take_while(|it| it.is_error).count(), statistics);
+            self.is_healthy = false;
+        }
+    }
+
+    /// The diagnosis replaces the guesses that were made without reading a database.
+    fn add_diagnosis(&mut self, rows: &Comparison) {
         let Some(diagnosis) = rows.problem.clone() else { return };
         if !diagnosis.is_error {
             return self.problems.push(diagnosis);
@@ -125,7 +134,7 @@ impl Status {
         for effect in self.problems.iter_mut().filter(|it| guesses.iter().any(|guess| guess.next == it.next)) {
             effect.next.clone_from(&diagnosis.next);
         }
-        let causes = self.problems.iter().take_while(|it| it.is_error && rows.is_blocked).count();
+        let causes = self.problems.iter().take_while(|it| it.rank() == (false, false) && rows.is_blocked).count();
         self.problems.insert(causes, diagnosis);
         self.is_healthy = false;
         self.may_fail = self.may_fail.map(|margin| margin.min(rows.margin));
@@ -168,6 +177,7 @@ pub(crate) fn decide(facts: StatusFacts) -> Result<Status> {
     let container = &seen.sets[0].container;
     problems.extend(facts.old_uploads.iter().map(|it| problems::old_upload::describe(&seen.commands, container, it)));
     problems.extend(problems::find(&seen, &known));
+    problems.extend(facts.hold.map(|hold| problems::old_upload::describe_hold(&seen, container, &hold)));
     problems.extend(problems::application::locked_out(&seen, &facts.closed));
     problems.extend(problems::application::find(&seen, &facts.load));
     problems.extend(neighbours::shared_services(&objects.live, &facts.sets));
@@ -180,7 +190,7 @@ pub(crate) fn decide(facts: StatusFacts) -> Result<Status> {
     if !seen.is_paused() {
         problems.extend(problems::workloads::find(&seen.commands, &workloads.seen));
     }
-    problems.sort_by_key(|problem| !problem.is_error);
+    problems.sort_by_key(Problem::rank);
     problems.extend(unknown.iter().map(|(subject, error)| Problem::not_checked(subject, error)));
     let unread = workloads.unread.iter().map(|error| Problem::not_checked("the application's workloads", error));
     problems.extend(unread.map(Problem::hiding_workloads));
@@ -223,7 +233,7 @@ fn unfinished_revision(revision: &Revision) -> Option<Problem> {
         .then(|| Problem::warning(ProblemKind::UnfinishedRevision, message, next))
 }
 
-/// While all pods run, the Secret of `backup.automatic` has only its own warning.
+/// While all pods run, the Secret of `backup.automatic` is only a problem of the backups.
 fn object_problems(StatusFacts { current, objects, upload_faults, .. }: &StatusFacts) -> Vec<Problem> {
     if current.seen.is_paused() {
         return Vec::new();

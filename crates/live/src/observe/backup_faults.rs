@@ -21,6 +21,7 @@ use crate::observe::exits::quote;
 use crate::observe::gather::LiveObservation;
 use crate::observe::job_room::{self, JobRoom};
 use crate::observe::observation::{BackupFault, Backups, FullVolume};
+use crate::observe::old_upload::UPLOAD_FOLDER;
 use crate::observe::revision;
 use crate::observe::scheduled::{TEST_VARIABLE, cause, held};
 
@@ -218,6 +219,7 @@ fn upload_failure(
 ) -> Option<BackupFault> {
     let is_result = |line: &&str| line.contains(" failed to upload to ") || line.contains(" completed auto upload ");
     let last = log.and_then(|log| log.lines().filter(|line| line.starts_with("[uploader] ")).rfind(is_result));
+    let last = last.filter(|line| !line.contains(UPLOAD_FOLDER)); // a hold has its own problem, and may be over
     let cause = last.and_then(|line| line.rsplit_once(" failed to upload to ")).map(|(_, cause)| shorten(cause));
     let is_overdue =
         state.last_upload.is_some_and(|last| now.duration_since(last) > state.upload_interval.saturating_mul(2));

@@ -23,7 +23,7 @@ pub enum Source<'a> {
     File(&'a Path),
     /// A backup in the store of `backup.scheduled`, by its name. The start of names, `RELEASE.NAMESPACE`, means the newest such backup.
     Scheduled(&'a str),
-    /// The newest backup of `backup.scheduled`. A damaged one is skipped, and a step of the progress warns of it.
+    /// The newest backup of `backup.scheduled`. A damaged or incomplete one is skipped, and a step of the progress warns of it.
     LatestScheduled,
 }
 

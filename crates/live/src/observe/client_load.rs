@@ -1,4 +1,4 @@
-//! Finds out how clients load a cluster: a transaction that stays open, a throttled CPU, and repeated elections.
+//! Finds out how clients load a cluster: a transaction that stays open, a changed pragma, a throttled CPU, and repeated elections.
 
 use std::time::Duration;
 
@@ -10,13 +10,14 @@ use rqchart::internal::views::{ObjectExt as _, millis};
 use tokio::time::{sleep, timeout};
 
 use crate::connect::release::Release;
+use crate::connect::rqlite::{Node, NodeState};
 use crate::observe::gather::LiveObservation;
 use crate::observe::observation::{Phase, SeenPod};
 
 const CPU_SCRIPT: &str = include_str!("throttling.sh");
 /// A throttled container also takes long to start a command.
 const PATIENCE: Duration = Duration::from_secs(12);
-/// A transaction stays open if each of so many looks finds one.
+/// A state lasts if each of so many looks finds it.
 const LOOKS: u32 = 15;
 const BETWEEN_LOOKS: Duration = Duration::from_millis(200);
 /// How far back elections count.
@@ -30,6 +31,8 @@ const FIRST_TERM: u64 = 2;
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ClientLoad {
     pub(crate) has_lasting_transaction: bool,
+    /// The pods in which `foreign_keys` stays different from their setting.
+    pub(crate) changed_foreign_keys: Vec<String>,
     /// The leader, or without one any voter, that is at its CPU limit.
     pub(crate) throttled: Option<Throttled>,
     /// How often the leader's log has named a new leader lately, since the last start of a voter.
@@ -44,9 +47,18 @@ pub(crate) struct Throttled {
 
 impl Release {
     pub(crate) async fn client_load(&self, current: &LiveObservation) -> ClientLoad {
-        let (transaction, throttled, elections) =
-            tokio::join!(has_lasting_transaction(current), self.throttled(current), self.elections(current));
-        ClientLoad { has_lasting_transaction: transaction, throttled, elections: elections.unwrap_or(0) }
+        let (transaction, changed_foreign_keys, throttled, elections) = tokio::join!(
+            has_lasting_transaction(current),
+            Box::pin(changed_foreign_keys(current)),
+            self.throttled(current),
+            self.elections(current)
+        );
+        ClientLoad {
+            has_lasting_transaction: transaction,
+            changed_foreign_keys,
+            throttled,
+            elections: elections.unwrap_or(0),
+        }
     }
 
     async fn throttled(&self, current: &LiveObservation) -> Option<Throttled> {
@@ -92,13 +104,30 @@ fn started_at(pod: &Manifest, container: &str) -> Option<Timestamp> {
     pod.as_pod().container_status(container).json()["state"]["running"]["startedAt"].as_str()?.parse().ok()
 }
 
-/// rqlited doesn't say when a transaction has begun, so this looks for a while whether it ends.
 pub(crate) async fn has_lasting_transaction(current: &LiveObservation) -> bool {
-    let Some((leader, _)) = current.leader().ok().filter(|(_, state)| state.open_transaction) else { return false };
+    let Ok((leader, state)) = current.leader() else { return false };
+    lasts(leader, state, |state| state.open_transaction).await
+}
+
+/// A migration can turn foreign keys off for a moment.
+async fn changed_foreign_keys(current: &LiveObservation) -> Vec<String> {
+    let pods = current.seen.states().filter(|(_, state)| state.has_data());
+    let looks = pods.map(|(pod, state)| async move {
+        let differs = |state: &NodeState| state.checks_foreign_keys != pod.checks_foreign_keys;
+        lasts(current.node(&pod.name).ok()?, state, differs).await.then(|| pod.name.clone())
+    });
+    join_all(looks.collect::<Vec<_>>()).await.into_iter().flatten().collect()
+}
+
+/// rqlited doesn't say since when a state holds, so this looks for three seconds whether it ends.
+pub(crate) async fn lasts(node: &Node, first: &NodeState, holds: impl Fn(&NodeState) -> bool) -> bool {
+    if !holds(first) {
+        return false;
+    }
     for _ in 0..LOOKS {
         sleep(BETWEEN_LOOKS).await;
-        match timeout(PATIENCE / 4, leader.state()).await {
-            Ok(Ok(state)) if !state.open_transaction => return false,
+        match timeout(PATIENCE / 4, node.state()).await {
+            Ok(Ok(state)) if !holds(&state) => return false,
             Ok(Ok(_)) => {}
             _ => break,
         }

@@ -26,7 +26,7 @@ pub(crate) const HEADER_BYTES: usize = 100;
 const MAX_COPIED: usize = 256;
 /// The name that differences in the definitions of tables, indexes, views and triggers have.
 const SCHEMA: &str = "sqlite_schema";
-/// Each node analyzes its tables by itself, so these statistics differ.
+/// Statistics aren't rows of the application. `statistics.rs` compares them.
 const NO_STATISTICS: &str = "name NOT GLOB 'sqlite_stat[0-9]'";
 
 /// The content of a SQLite file.

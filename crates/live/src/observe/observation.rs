@@ -124,6 +124,8 @@ pub(crate) struct SeenPod {
     /// Whether another container comes before that of rqlited, as the proxy of a service mesh can.
     pub(crate) has_other_first_container: bool,
     pub(crate) checks_foreign_keys: bool,
+    /// Whether rqlited runs `PRAGMA optimize` by itself.
+    pub(crate) optimizes: bool,
     /// Whether its disk may have data, as far as Kubernetes knows.
     pub(crate) has_volume: bool,
     /// The claim for its database.

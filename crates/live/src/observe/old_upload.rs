@@ -1,4 +1,4 @@
-//! Reads from the voters' disks what `old-upload.sh` has done with an upload that the cluster didn't start from.
+//! Reads from the voters' disks what `old-upload.sh` has done with an upload that the cluster may not have started from.
 
 use std::time::Duration;
 
@@ -12,6 +12,12 @@ use crate::observe::observation::Observation;
 pub(crate) const NOTE: &str = "/rqlite/file/old-upload";
 /// The script that prints an upload. Earlier versions of the chart lack it.
 pub(crate) const FETCH: &str = "/etc/rqlite/fetch.sh";
+/// The note of `hold-uploads.sh` about its last attempt.
+const HOLD_NOTE: &str = "/tmp/uploads-held";
+/// The script that ends a hold.
+pub(crate) const RESUME: &str = "/etc/rqlite/resume-uploads.sh";
+/// The folder that rqlited misses while its uploads are held.
+pub(crate) const UPLOAD_FOLDER: &str = "/tmp/uploads/";
 const PATIENCE: Duration = Duration::from_secs(10);
 
 /// The object of `backup.automatic` at the time when a pod started a new cluster, or adopted a disk.
@@ -29,13 +35,32 @@ pub(crate) struct OldUpload {
 pub(crate) enum Fate {
     /// Its copy has the same name, with this ending.
     Kept { ending: String },
-    /// It existed, and couldn't be copied.
+    /// It existed, and couldn't be copied. Only scripts that don't hold uploads back write this and the next one.
     NotKept { cause: String },
     /// Nobody knows whether it existed.
     Unread { cause: String },
 }
 
+/// A leader whose uploads are held back until the earlier upload is kept.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Hold {
+    pub(crate) pod: String,
+    /// The object, and why it couldn't be kept. `None` during the first attempt, or if the note can't be read.
+    pub(crate) failure: Option<(String, String)>,
+}
+
 impl Release {
+    /// Only the leader uploads, and the others resume their uploads after it.
+    pub(crate) async fn held_uploads(&self, seen: &Observation) -> Option<Hold> {
+        let (pod, _) = seen.leader().filter(|(_, state)| state.holds_uploads)?;
+        let note = self.api.run(self.container_of(&pod.name), &format!("cat {HOLD_NOTE}"), &[], PATIENCE).await;
+        let failure = match note.unwrap_or_default().lines().collect::<Vec<_>>()[..] {
+            ["held", object, _, cause, ..] => Some((object.to_owned(), quote(cause))),
+            _ => None,
+        };
+        Some(Hold { pod: pod.name.clone(), failure })
+    }
+
     /// Finds nothing if the user may not run commands in pods. `status` then says that the disks weren't checked.
     pub(crate) async fn old_uploads(&self, seen: &Observation) -> Vec<OldUpload> {
         let script = &format!("[ ! -f {FETCH} ] || [ ! -f {NOTE} ] || cat {NOTE}");
@@ -73,6 +98,7 @@ mod tests {
             ("unkept", "denied", Some(Fate::NotKept { cause: cause() })),
             ("unread", "denied", Some(Fate::Unread { cause: cause() })),
             ("none", "", None),
+            ("held", "denied", None),
         ] {
             let note = format!("{result}\ns3://b/c\n/backup.json\n{detail}\n");
             assert_eq!(parse("a-0", &note).map(|upload| upload.fate), expected, "{note}");

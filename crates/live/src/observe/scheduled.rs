@@ -40,12 +40,20 @@ pub struct ScheduledCopy {
     pub bytes: u64,
     /// Whether the job holds it beyond `keep`, because the database lost data after it.
     pub is_held: bool,
+    /// Whether it lacks the rows of a transaction that was open. It never counts as the latest backup.
+    pub is_incomplete: bool,
 }
 
 impl ScheduledCopy {
     /// Returns the part of the name before the time: the release, and in a store also its namespace.
     fn owner(&self) -> &str {
         self.name.rsplit_once('-').unwrap_or_default().0
+    }
+
+    /// Returns the warning for an incomplete backup.
+    fn gap(&self) -> Option<String> {
+        self.is_incomplete
+            .then(|| format!("{} lacks acknowledged rows, because a client's transaction was open", self.name))
     }
 
     pub(crate) fn is_encrypted(&self) -> bool {
@@ -93,6 +101,7 @@ impl Release {
             self.options.step(&format!("  This restores it: {}", self.commands().restore_copy(name)));
             self.options.step(&format!("  This lets it go: {}", held::let_go(&self.commands(), name)));
         }
+        own.iter().filter_map(ScheduledCopy::gap).for_each(|gap| self.options.warn(&gap));
         Ok(own)
     }
 

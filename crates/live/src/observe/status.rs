@@ -13,7 +13,7 @@ use crate::observe::client_load::ClientLoad;
 use crate::observe::gather::{Depth, LiveObservation};
 use crate::observe::helm_records::HelmRecord;
 use crate::observe::observation::{BackupFault, Backups};
-use crate::observe::old_upload::OldUpload;
+use crate::observe::old_upload::{Hold, OldUpload};
 use crate::observe::release_objects::{ForeignAddress, ReleaseObjects, stub};
 use crate::observe::revision::{Revision, readable, settled};
 use crate::observe::schema;
@@ -34,6 +34,7 @@ pub(crate) struct StatusFacts {
     pub(crate) uploads: bool,
     pub(crate) upload_faults: Vec<BackupFault>,
     pub(crate) old_uploads: Vec<OldUpload>,
+    pub(crate) hold: Option<Hold>,
     pub(crate) tls: Result<Vec<PodTls>>,
     pub(crate) outdated: Vec<OutdatedFile>,
     pub(crate) load: ClientLoad,
@@ -62,6 +63,7 @@ impl Release {
             upload_faults,
             outdated,
             old_uploads,
+            hold,
             load,
             closed,
             foreign_address,
@@ -73,6 +75,7 @@ impl Release {
             Box::pin(self.upload_faults(&current)),
             Box::pin(self.outdated_files(&pods, &objects.live)),
             Box::pin(async { if uploads { self.old_uploads(&current.seen).await } else { Vec::new() } }),
+            Box::pin(self.held_uploads(&current.seen)),
             Box::pin(self.client_load(&current)),
             Box::pin(self.closed_services(&objects)),
             Box::pin(objects.foreign_address(&self.api)),
@@ -94,6 +97,7 @@ impl Release {
             uploads,
             upload_faults,
             old_uploads,
+            hold,
             tls,
             outdated,
             load,

@@ -67,14 +67,6 @@ const SCRIPTS: &[(&str, &str, &str)] = &[
     ("3d7f754", "upload.sh", "1c1904cff7fe18ac32f3b158d13ef3b8677ba661df29c7326b41044b0e4a612e"),
 ];
 
-/// The released scripts that do the same as the built-in ones in a scheduled job. With them, `backup --job` deletes nothing.
-const EQUIVALENT: &[(&str, &str)] = &[
-    ("f7bfeea", "rotate.sh"),
-    ("f7bfeea", "upload.sh"), // it contains store.sh
-    ("dab6869", "backup.sh"),
-    ("e726374", "upload.sh"),
-];
-
 /// Returns the names and checksums of all scripts of each released version, the oldest first.
 pub(crate) fn versions() -> Vec<Vec<(&'static str, &'static str)>> {
     let mut versions = Vec::new();
@@ -95,7 +87,5 @@ pub(crate) fn is_outdated(name: &str, text: &str) -> bool {
         return false;
     }
     let checksum = checksum([text]);
-    SCRIPTS
-        .iter()
-        .any(|&(commit, script, known)| script == name && known == checksum && !EQUIVALENT.contains(&(commit, name)))
+    SCRIPTS.iter().any(|&(_, script, known)| script == name && known == checksum)
 }

@@ -6,9 +6,7 @@
 
 use std::fmt;
 
-use rqchart_core::internal::MIN_SCRIPT_TIMEOUT;
 use rqchart_core::internal::topology::{Topology, TopologyDetails};
-use rqchart_core::settings::Formation;
 
 /// The key of the file in its ConfigMap.
 pub(crate) const FILE_NAME: &str = "cluster.env";
@@ -32,8 +30,6 @@ pub(crate) struct ClusterEnv<'a> {
     pub(crate) replicas: Option<u32>,
     pub(crate) readers: Option<ReaderPool<'a>>,
     pub(crate) recovery: Option<Recovery<'a>>,
-    /// `QUICK_READINESS`: the values give `ready.sh` too little time to linger, or may do so in their own handler.
-    pub(crate) quick_readiness: bool,
 }
 
 /// The pool of read-only pods.
@@ -76,13 +72,6 @@ impl<'a> ClusterEnv<'a> {
             recovery: recovery
                 .as_ref()
                 .map(|recovery| Recovery { survivor: recovery.survivor.count(), attempt: recovery.attempt.as_str() }),
-            quick_readiness: voters.formation == Formation::Ordered
-                && voters
-                    .pod
-                    .probes
-                    .readiness
-                    .as_ref()
-                    .is_some_and(|it| it.is_foreign || it.timeout_seconds < MIN_SCRIPT_TIMEOUT),
         }
     }
 
@@ -105,7 +94,6 @@ impl<'a> ClusterEnv<'a> {
             replicas: number("REPLICAS"),
             readers: readers(),
             recovery: recovery(),
-            quick_readiness: value("QUICK_READINESS").is_some(),
         })
     }
 }
@@ -127,9 +115,6 @@ impl fmt::Display for ClusterEnv<'_> {
         if let Some(Recovery { survivor, attempt }) = &self.recovery {
             writeln!(f, "SURVIVOR={survivor}\nRECOVERY={attempt}")?;
         }
-        if self.quick_readiness {
-            writeln!(f, "QUICK_READINESS=yes")?;
-        }
         Ok(())
     }
 }
@@ -137,16 +122,6 @@ impl fmt::Display for ClusterEnv<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn only_a_probe_with_the_time_and_handler_of_the_chart_may_linger() {
-        let is_quick = |values: &str| {
-            crate::render(values, &crate::Target::default()).unwrap().to_string().contains("QUICK_READINESS=yes")
-        };
-        assert!(!is_quick("readinessProbe: {timeoutSeconds: 30, failureThreshold: 1}"));
-        assert!(is_quick("readinessProbe: {timeoutSeconds: 29}"));
-        assert!(is_quick("readinessProbe: {handler: {exec: {command: [timeout, '9', sh, /etc/rqlite/ready.sh]}}}"));
-    }
 
     #[test]
     fn the_text_is_read_back_as_it_was_written() {
@@ -160,13 +135,11 @@ mod tests {
             replicas: None,
             readers: None,
             recovery: None,
-            quick_readiness: false,
         };
         let full = ClusterEnv {
             replicas: Some(7),
             readers: Some(ReaderPool { count: 2, set: "rqdb-readers", headless: "rqdb-readers-headless" }),
             recovery: Some(Recovery { survivor: 1, attempt: "2026-05-01" }),
-            quick_readiness: true,
             ..plain.clone()
         };
         for env in [plain, full] {

@@ -59,8 +59,8 @@ pub enum PodField {
     MemoryRequest { container: String, from: Option<u64>, to: Option<u64> },
     /// A container gets the variable for large stacks, and no other.
     LargeStacks { container: String },
-    /// A readiness probe, or a field in it.
-    ReadinessProbe,
+    /// A probe that depends on the formation, or a field in it: the readiness probe and the startup probe.
+    FormationProbe,
     /// A volume that had all keys of its Secret gets only some.
     FewerSecretKeys { volume: String },
     /// Any other change of a volume.
@@ -204,7 +204,7 @@ impl PodField {
         match path {
             ["resources", "limits", "memory"] => Self::MemoryLimit { container, from, to },
             ["resources", "requests", "memory"] => Self::MemoryRequest { container, from, to },
-            ["readinessProbe", ..] => Self::ReadinessProbe,
+            ["readinessProbe" | "startupProbe", ..] => Self::FormationProbe,
             ["env", path @ ..] if sets_large_stacks(path, values) => Self::LargeStacks { container },
             _ => Self::Other,
         }

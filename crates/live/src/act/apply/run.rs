@@ -120,6 +120,7 @@ impl<'a> Run<'a> {
             Ok(pods) => {
                 self.revision.stranded_pods = pods;
                 self.report_init_warnings().await;
+                Box::pin(self.remove_differing_statistics()).await;
                 match Box::pin(self.load_first_backup()).await {
                     Ok(()) => Ok(()),
                     // The load may have scaled the cluster in, and only this revision can go on from there.
@@ -139,7 +140,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// An install succeeds also if `initSql` was skipped or has left no table. Only the log of pod 0 says so.
+    /// An install succeeds also if `initSql` has left no table. Only the log of pod 0 says so.
     async fn report_init_warnings(&self) {
         let Some(set) = self.running_sets().pop().filter(|_| self.journal.previous.is_empty()) else { return };
         // The schema can come from a Secret or a backup, which no rule sees.

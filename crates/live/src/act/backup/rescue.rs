@@ -37,7 +37,7 @@ impl Release {
             self.options.retry_while_busy(RETRIES, || async { self.examine(self.observe_with_faults().await?).await });
         let examination = examination.await?;
         let diagnosis = examination.diagnosis();
-        let Some(pod) = diagnosis.pod_to_copy()? else { return self.back_up(file).await };
+        let Some(pod) = diagnosis.pod_to_copy()? else { return self.back_up_committed_rows(file).await };
         self.options.warn(&format!("the leader is damaged or outvoted, so the backup comes from {pod}"));
         let (_, leader) = examination.current.leader()?;
         let node = examination.current.node(pod)?;

@@ -23,6 +23,7 @@ const SURVEY: Duration = Duration::from_secs(3);
 impl Release {
     pub(super) async fn survive(&self, survivor: &str, leader: &str, save_as: &Path) -> Result<()> {
         Box::pin(self.check_log(survivor, &save_as.with_extension("committed.sqlite"))).await?;
+        Box::pin(self.snapshot_with_foreign_keys(survivor)).await?;
         self.note_repair(Some(leader)).await?;
         if survivor != leader {
             self.options.step(&format!("Copying the data of {survivor} to {leader}"));

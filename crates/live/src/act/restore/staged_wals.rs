@@ -39,7 +39,8 @@ impl Release {
         Ok(1)
     }
 
-    async fn take_snapshot(&self, node: &Node, index: u64) -> Result<()> {
+    /// Lets a node take a snapshot as soon as it has applied a log index.
+    pub(crate) async fn take_snapshot(&self, node: &Node, index: u64) -> Result<()> {
         let attempt = || async {
             state_after(node, index).await?;
             // A backup begins with a snapshot, and needs no other permission.

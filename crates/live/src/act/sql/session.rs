@@ -159,10 +159,17 @@ impl<E: SqlEndpoint> SqlSession<E> {
         let (statements, edits) =
             (&plan.statements[batch.statements.clone()], &plan.judgement.edits[batch.statements.clone()]);
         if let [Statement { kind: kind @ (Kind::Set(..) | Kind::Skipped | Kind::DotCommand), .. }] = statements {
+            let mut resets_flag = false;
             if let Kind::Set(flag, is_on) = *kind {
                 self.flags.change(flag, is_on);
+                // Another client may have changed the flag on the shared connection. With a command, a person undoes that.
+                resets_flag = plan.input == SqlInput::Command
+                    && is_on == self.flags.is_on_in_release(flag)
+                    && !OF_QUERIES.contains(&flag);
             }
-            return Ok(vec![json!({})]);
+            if !resets_flag {
+                return Ok(vec![json!({})]);
+            }
         }
         if begins_with(statements[0].text, "vacuum") {
             self.endpoint.check_room_for_vacuum().await?;

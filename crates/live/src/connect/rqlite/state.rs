@@ -31,6 +31,8 @@ pub(crate) struct NodeState {
     /// Whether a client has sent `BEGIN`, and nobody has ended that transaction yet. A request that is still running doesn't count,
     /// because `/status` waits for it.
     pub(crate) open_transaction: bool,
+    /// Whether its connection for writes enforces foreign keys now. A client's `PRAGMA` changes that.
+    pub(crate) checks_foreign_keys: bool,
     pub(crate) snapshot_index: u64,
     pub(crate) snapshot_term: u64,
     /// For how long a backup has held the lock without which the node takes no snapshot.
@@ -48,6 +50,8 @@ pub(crate) struct NodeState {
     pub(crate) uploads_to_volume: bool,
     /// Whether `backup.automatic` is on.
     pub(crate) uploads: bool,
+    /// Whether `hold-uploads.sh` holds its uploads back.
+    pub(crate) holds_uploads: bool,
     /// The last upload of this process.
     pub(crate) last_upload: Option<Timestamp>,
     /// The `write_index` of that upload.
@@ -109,6 +113,7 @@ impl NodeState {
             database_index: number(&store["fsm_index"]),
             write_index: number(&store["db_applied_index"]),
             open_transaction: store["sqlite3"]["transaction"]["rw"] == true,
+            checks_foreign_keys: store["sqlite3"]["pragmas"]["rw"]["foreign_keys"] == "1",
             snapshot_index: entry("snapshot").1,
             snapshot_term: entry("snapshot").0,
             backup_time: (lock["owner"] == "backup").then(|| Duration::from_nanos(number(&lock["duration"]))),
@@ -132,6 +137,7 @@ impl NodeState {
             uploaded_index: text(&status["auto_backups"]["last_index"]).parse().unwrap_or_default(),
             upload_interval: text(&status["auto_backups"]["upload_interval"]).parse().unwrap_or_default(),
             uploads: status["auto_backups"].is_object(),
+            holds_uploads: items(&status["extensions"]["names"]).any(|name| name == "rqchart-uploads-held"),
             last_upload: last_upload.filter(|time| *time > Timestamp::UNIX_EPOCH), // Go's zero time is in the year 1
         })
     }

@@ -115,7 +115,7 @@ impl Outage<'_> {
         match field {
             ChangedField::ClaimTemplate { field: ClaimField::Size, .. } => true,
             ChangedField::Replicas { to: Some(count) } => self.replicas_before_restore(object) == Some(*count),
-            ChangedField::PodManagement { .. } | ChangedField::Pod(PodField::ReadinessProbe) => self.ends_order(object),
+            ChangedField::PodManagement { .. } | ChangedField::Pod(PodField::FormationProbe) => self.ends_order(object),
             _ => self.is_part_of_cure(object, field) || is_harmless_drift(object, field),
         }
     }
@@ -247,7 +247,8 @@ mod tests {
     #[test]
     fn only_the_container_that_has_exited_can_be_cured() {
         let base =
-            "metrics: {exporter: {enabled: true}}\nreaders: {replicas: 3}\nbackup: {scheduled: {schedule: '@daily'}}";
+            "metrics: {exporter: {enabled: true}}\nreaders: {replicas: 3}\nbackup: {scheduled: {schedule: '@daily'}}
+extraEnv: [{name: RQCHART_THREAD_STACKS, value: small}]";
         let memory = "resources: {limits: {memory: 8Gi}}";
         let stacks = |value: &str| format!("extraEnv: [{{name: RQCHART_THREAD_STACKS, value: {value}}}]");
         let killed = json!({ "reason": "OOMKilled", "exitCode": 137 });
@@ -263,7 +264,7 @@ mod tests {
             (&format!("{memory}\nrevision: a"), &killed, false),
             (&stacks("large"), &crashed, true),
             (&stacks("large"), &killed, false),
-            (&stacks("small"), &crashed, false),
+            (&stacks("tiny"), &crashed, false),
         ] {
             let layers = [base, change].map(|text| Layer::File { name: "values.yaml", text: text.as_bytes() });
             let wanted = render(&merge(&layers).values().to_string(), &Target::default()).unwrap().objects();
@@ -285,8 +286,10 @@ mod tests {
 
     #[test]
     fn large_stacks_are_found_beside_other_variables() {
-        let [old, new] = ["", ", {name: RQCHART_THREAD_STACKS, value: large}"]
-            .map(|more| render(&format!("extraEnv: [{{name: A}}{more}]"), &Target::default()).unwrap().objects());
+        let [old, new] = ["small", "large"].map(|size| {
+            let values = format!("extraEnv: [{{name: A}}, {{name: RQCHART_THREAD_STACKS, value: {size}}}]");
+            render(&values, &Target::default()).unwrap().objects()
+        });
         let plan = plan_direct(&old, &new, KubeVersion::DEFAULT);
         let fields: Vec<_> = plan.objects.iter().flat_map(ObjectChange::changed_fields).collect();
         assert_eq!(fields.iter().map(Cure::find).collect::<Vec<_>>(), [Some((Cure::LargeStacks, "rqlite"))]);

@@ -34,6 +34,7 @@ ids! {
     HELD_BACKUP "held-backup"
     CLIENTS_NOT_KEPT_AWAY "clients-not-kept-away"
     DATA_NOT_SAVED "data-not-saved"
+    FOREIGN_KEYS_IGNORED "foreign-keys-ignored"
     LOG_NOT_CHECKED "log-not-checked"
     SNAPSHOT_NOT_CHECKED "snapshot-not-checked"
     DROPPED_VALUES "dropped-values"

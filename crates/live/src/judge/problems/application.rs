@@ -38,7 +38,10 @@ pub(crate) fn find(seen: &Observation, load: &ClientLoad) -> Vec<Problem> {
     let transaction = load.has_lasting_transaction.then(|| open_transaction(&seen.commands));
     let throttled = load.throttled.as_ref().map(|throttled| cpu_throttled(&seen.commands, throttled));
     let elections = repeated_elections(seen, load.elections).map(|it| it.caused_by(throttled.as_ref()));
-    [transaction, throttled, elections].into_iter().flatten().collect()
+    [transaction, changed_foreign_keys(seen, &load.changed_foreign_keys), throttled, elections]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 fn open_transaction(commands: &Commands) -> Problem {
@@ -50,6 +53,25 @@ fn open_transaction(commands: &Commands) -> Problem {
          This drops every write since the BEGIN, also the acknowledged ones of other clients: {rollback}"
     );
     Problem::error(ProblemKind::TransactionOpen, message.to_owned(), next)
+}
+
+fn changed_foreign_keys(seen: &Observation, pods: &[String]) -> Option<Problem> {
+    let setting = seen.pod(pods.first()?)?.checks_foreign_keys;
+    let (wanted, found) = if setting { ("ON", "off") } else { ("OFF", "on") };
+    let message = format!(
+        "a client's PRAGMA has turned foreign keys {found} in {}, although rqlite.foreignKeys is {setting}. A pod forgets that when \
+         it restarts. Then a delete cascades only in some pods, and their rows differ",
+        pods.join(", ")
+    );
+    let commands = &seen.commands;
+    let reset = commands.rqchart("shell", &format!("-c 'PRAGMA foreign_keys = {wanted}'"));
+    let next = format!(
+        "keep your clients from sending that PRAGMA, and run: {reset} && {}\n\
+         If they need foreign keys {found}, also set rqlite.foreignKeys to {}",
+        commands.status_rows(),
+        !setting
+    );
+    Some(Problem::error(ProblemKind::ForeignKeysDiffer, message, next))
 }
 
 fn cpu_throttled(commands: &Commands, Throttled { pod, limit_millis }: &Throttled) -> Problem {
@@ -96,6 +118,16 @@ pub(super) fn busy_pods(seen: &Observation) -> Option<Problem> {
 mod tests {
     use super::*;
     use crate::observe::observation::examples::healthy;
+
+    #[test]
+    fn a_pragma_that_differs_from_the_setting_is_an_error_whose_advice_restores_the_setting() {
+        let load = ClientLoad { changed_foreign_keys: vec!["a-1".to_owned()], ..ClientLoad::default() };
+        for (setting, pragma) in [(false, "foreign_keys = OFF"), (true, "foreign_keys = ON")] {
+            let seen = healthy(3, 0).with(&[0, 1, 2], |pod| pod.checks_foreign_keys = setting);
+            let [problem] = &find(&seen, &load)[..] else { panic!() };
+            assert!(problem.is_error && problem.message.contains("in a-1,") && problem.next.contains(pragma));
+        }
+    }
 
     #[test]
     fn elections_are_a_warning_from_the_third_on_and_take_the_advice_of_their_cause() {

@@ -1,4 +1,4 @@
-//! Describes why backups don't work. These are warnings, because the database itself does.
+//! Describes why backups don't work. If no new backup is made, that is an error.
 
 use rqchart_core::internal::capacity::{Resource, gibibytes};
 
@@ -9,6 +9,17 @@ use crate::observe::scheduled::{held, same_names};
 
 /// The highest value of `backup.scheduled.activeDeadlineSeconds`.
 const MAX_DEADLINE: u64 = 604_800;
+
+/// The problems with which backups fail or are overdue.
+pub(super) const ERRORS: [ProblemKind; 7] = [
+    ProblemKind::BackupClaimLost,
+    ProblemKind::BackupSecretMissing,
+    ProblemKind::BackupFailed,
+    ProblemKind::BackupVolumeFull,
+    ProblemKind::BackupMissed,
+    ProblemKind::UploadFailed,
+    ProblemKind::UploadsHeld,
+];
 
 pub(super) fn find(seen: &Observation, backups: &Backups) -> Vec<Problem> {
     let job = backups.cron_job.as_deref().unwrap_or_default();
@@ -109,7 +120,7 @@ fn describe(seen: &Observation, job: &str, fault: &BackupFault) -> Problem {
             (ProblemKind::UploadFailed, message, format!("{log} | grep uploader"))
         }
     };
-    Problem::warning(id, message, next)
+    Problem { is_error: ERRORS.contains(&id), ..Problem::warning(id, message, next) }
 }
 
 fn is_prevented_by_clients(cause: &str) -> bool {

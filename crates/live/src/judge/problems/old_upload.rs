@@ -1,10 +1,11 @@
-//! Describes what has become of an upload that the cluster didn't start from.
+//! Describes what has become of an upload that the cluster may not have started from.
 
 use rqchart_core::internal::plan::quoted;
 
 use super::{Problem, ProblemKind};
 use crate::connect::commands::Commands;
-use crate::observe::old_upload::{FETCH, Fate, NOTE, OldUpload};
+use crate::observe::observation::Observation;
+use crate::observe::old_upload::{FETCH, Fate, Hold, NOTE, OldUpload, RESUME};
 
 /// The settings that `fetch.sh` reads by default.
 const SETTINGS: &str = "/etc/rqlite-backup/backup.json";
@@ -42,4 +43,23 @@ pub(crate) fn describe(commands: &Commands, container: &str, upload: &OldUpload)
         "if you need its rows, copy that object or its earlier version now, with the store's own tools. This ends the warning: {dismiss}"
     );
     Problem::warning(ProblemKind::UploadNotKept, format!("{finding}: {cause}"), next)
+}
+
+/// It is an error once an attempt has failed, because no backup is made then.
+pub(crate) fn describe_hold(seen: &Observation, container: &str, Hold { pod, failure }: &Hold) -> Problem {
+    let state = format!(
+        "{pod} holds its automatic uploads back, because the last upload may have rows that this cluster lacks"
+    );
+    let resume = seen.commands.kubectl(&format!("exec {pod} -c {container} -- sh {RESUME}"));
+    let Some((object, cause)) = failure else {
+        let message = format!("{state}. They resume when it has kept that upload under another name");
+        let next = format!("wait. If it lasts, read {} | grep hold-uploads", seen.log_command(pod));
+        return Problem::warning(ProblemKind::UploadsHeld, message, next);
+    };
+    let message = format!("{state}. It must first keep {object} under another name, but {cause}");
+    let next = format!(
+        "correct the store or its keys. The pod tries again every minute, and reads new keys when it restarts\n\
+         If you don't need that upload, or have copied it yourself, this lets the cluster overwrite it: {resume}"
+    );
+    Problem::error(ProblemKind::UploadsHeld, message, next)
 }

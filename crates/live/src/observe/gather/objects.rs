@@ -7,7 +7,9 @@ use rqchart::Manifest;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::plan::unready_reason;
 use rqchart::internal::views::{ClaimView, ContainerView, DATA_VOLUME, ObjectExt as _, millis};
+use rqchart_core::internal::LARGE_STACKS;
 use rqchart_core::internal::plan::{Set, SetRole};
+use rqchart_core::internal::rqlited::is_true;
 use serde_json::Value;
 
 use crate::connect::kubernetes::ordinal;
@@ -80,9 +82,13 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
     seen.kept_claims.extend(kept.map(str::to_owned));
 }
 
-/// The chart's own variables come first. They have the keys of stores.
+/// The chart's own variables come first. They have the keys of stores, and turn large stacks on.
 fn extra_variables(container: ContainerView<'_>) -> Vec<String> {
-    let is_own = |name: &&str| name.starts_with("RQCHART_BACKUP_") || name.starts_with("RQCHART_RESTORE_");
+    let is_own = |name: &&str| {
+        name.starts_with("RQCHART_BACKUP_")
+            || name.starts_with("RQCHART_RESTORE_")
+            || *name == LARGE_STACKS.0 && container.has_large_stacks()
+    };
     container.env().filter_map(|variable| variable["name"].as_str()).skip_while(is_own).map(str::to_owned).collect()
 }
 
@@ -115,7 +121,8 @@ fn read_pod(pod: &Manifest, set: &Manifest, container: &str, now: Timestamp) -> 
         local_disk_request: bytes(&rqlite.json()["resources"]["requests"]["ephemeral-storage"]),
         has_large_stacks: rqlite.has_large_stacks(),
         has_other_first_container: view.containers().next().is_some_and(|first| first.name() != container),
-        checks_foreign_keys: rqlite.flag("fk") == Some("true"),
+        checks_foreign_keys: rqlite.flag("fk").is_some_and(is_true),
+        optimizes: rqlite.optimizes(),
         ..SeenPod::default()
     }
 }

@@ -3,6 +3,7 @@
 # `list` prints how the names of this release's backups begin, and then SIZE;NAME for the whole backups of all releases.
 # `read NAME` prints a backup, and `keep NAME` protects it and the older ones from the job.
 # The list also has held;NAME for each backup that rotate.sh holds. `let-go NAME` ends that, and lets any job delete it.
+# It has incomplete;NAME for each that lacks the rows of an open transaction.
 set -eu
 time='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z'
 # Older scripts would leave this marker behind.
@@ -18,12 +19,13 @@ if [ -n "${FOLDER-}" ]; then
   list:*)
     echo "$NAME.$NAMESPACE"
     # Exit code 3 means that the folder doesn't exist yet.
-    files=$(rclone lsf --files-only --format sp --include "/*-$time.sqlite.gz{,.bin}{,.rqchart-part,.rqchart-whole,.rqchart-hold}" "$FOLDER/") || [ $? = 3 ]
+    files=$(rclone lsf --files-only --format sp --include "/*-$time.sqlite.gz{,.bin}{,.rqchart-part,.rqchart-whole,.rqchart-hold,.rqchart-incomplete}" "$FOLDER/") || [ $? = 3 ]
     # upload.sh marks an unfinished upload with these files.
     echo "$files" | awk -F ';' '{ size[$2] = $1 } END {
       for (name in size) if (name ~ /\.(gz|bin)$/ && (!((name ".rqchart-part") in size) || (name ".rqchart-whole") in size))
         print size[name] ";" name
       for (name in size) if ((name ".rqchart-hold") in size) print "held;" name
+      for (name in size) if ((name ".rqchart-incomplete") in size) print "incomplete;" name
     }'
     ;;
   read:*.bin)
@@ -46,6 +48,7 @@ else
     for file in ./*-$time.sqlite; do
       [ ! -f "$file" ] || echo "$(stat -c %s "$file");${file#./}"
       [ ! -f "$file.rqchart-hold" ] || echo "held;${file#./}"
+      [ ! -f "$file.rqchart-incomplete" ] || echo "incomplete;${file#./}"
     done
     ;;
   read) cat "./$2" ;;

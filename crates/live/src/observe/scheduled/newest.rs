@@ -1,4 +1,4 @@
-//! Downloads a scheduled backup and checks it. If the newest one of a release is damaged, takes the one before.
+//! Downloads a scheduled backup and checks it. If the newest one of a release is damaged or incomplete, takes the one before.
 
 use rqchart::Manifest;
 use rqchart::internal::views::PodView;
@@ -38,6 +38,17 @@ pub(crate) async fn fetch(jobs: &Jobs<'_>, cron_job: &Manifest, wanted: Option<&
         let mut copies = store.list().await?.candidates(wanted)?;
         let mut first_error = None;
         while let Some(copy) = copies.pop() {
+            if let Some(gap) = copy.gap() {
+                if wanted != Some(&copy.name) {
+                    let skipped = format!("{gap}, so it is skipped. To use it anyway: --from-copy {}", copy.name);
+                    if !copies.is_empty() {
+                        jobs.options.warn(&skipped);
+                    }
+                    first_error.get_or_insert(Error::refused(skipped));
+                    continue;
+                }
+                jobs.options.warn(&gap);
+            }
             let (defect, error) = match fetch_one(jobs, &store, &copy, has_extensions).await {
                 Ok((file, content)) => {
                     let describe = |ScheduledCopy { name, .. }: &ScheduledCopy| {
@@ -117,7 +128,7 @@ mod tests {
             (100_000, "unexpected EOF", true, Defect::Other),
             (900, "401 Unauthorized", false, Defect::Other),
         ] {
-            let copy = ScheduledCopy { name: "a.gz.bin".to_owned(), bytes, is_held: false };
+            let copy = ScheduledCopy { name: "a.gz.bin".to_owned(), bytes, is_held: false, is_incomplete: false };
             assert_eq!(download_defect(&copy, message, has_begun).0, expected, "{bytes}: {message}");
         }
     }

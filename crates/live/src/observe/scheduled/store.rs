@@ -81,13 +81,15 @@ impl Store<'_> {
         let text = self.run(&["list"]).await?;
         let mut lines = text.lines();
         let own = lines.next().unwrap_or_default().to_owned();
-        let held: BTreeSet<_> = text.lines().filter_map(|line| line.strip_prefix("held;")).collect();
+        let marked = |mark: &str| text.lines().filter_map(|line| line.strip_prefix(mark)).collect::<BTreeSet<_>>();
+        let (held, incomplete) = (marked("held;"), marked("incomplete;"));
         let copy = |line: &str| {
             let (bytes, name) = line.split_once(';')?;
             Some(ScheduledCopy {
                 name: name.to_owned(),
                 bytes: bytes.trim().parse().ok()?,
                 is_held: held.contains(name),
+                is_incomplete: incomplete.contains(name),
             })
         };
         let mut copies: Vec<_> = lines.filter_map(copy).collect();
@@ -184,7 +186,8 @@ mod tests {
     use super::*;
 
     fn listing(names: &[&str]) -> Listing {
-        let copy = |name: &&str| ScheduledCopy { name: (*name).to_owned(), bytes: 1, is_held: false };
+        let copy =
+            |name: &&str| ScheduledCopy { name: (*name).to_owned(), bytes: 1, is_held: false, is_incomplete: false };
         let mut copies: Vec<_> = names.iter().map(copy).collect();
         sort(&mut copies, "2026-01-02T00:00:00Z".parse().unwrap());
         Listing { own: "a-b.db".to_owned(), copies }

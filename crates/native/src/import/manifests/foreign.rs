@@ -44,7 +44,9 @@ pub(super) fn convert(
     for (path, value) in &settings {
         draft.set(path, value.clone());
     }
-    opt_outs::ONE_WAY_NODE_TLS.add_if_it_matters(&mut draft.0, &[]);
+    for opt_out in [opt_outs::ONE_WAY_NODE_TLS, opt_outs::AUTO_VACUUM] {
+        opt_out.add_if_it_matters(&mut draft.0, &[]);
+    }
     let before = draft.render_valid(&target)?.documents;
     for (path, value) in settings.iter().filter(|(path, value)| draft.get(path) != value) {
         losses.push(Loss::field(Harm::Data, path, value, "the chart refuses it. Add it, and rqchart lint says why"));

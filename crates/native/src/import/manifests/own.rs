@@ -2,6 +2,7 @@
 
 use rqchart_core::diagnostic::Findings;
 use rqchart_core::internal::plan::HasKind as _;
+use rqchart_core::internal::topology::{AUTO_OPTIMIZE, flag_name};
 use rqchart_core::plan::{Fate, ObjectChange};
 use serde_json::{Value, json};
 
@@ -49,7 +50,12 @@ pub(super) fn convert(
         (read.iter().filter(belongs).cloned().collect(), plain.iter().filter(belongs).cloned().collect());
     let source = Source { objects: &plain, voters, roles: &Roles::read(&plain) };
     let (mut draft, base) = propose(source, env, &target)?;
-    pods::read_probes(&mut draft, source, &base);
+    // The default of the readiness probe depends on the startup probe.
+    pods::read_probe(&mut draft, source, &base, "startupProbe");
+    let base = draft.render_valid(&target)?.objects();
+    for name in ["livenessProbe", "readinessProbe"] {
+        pods::read_probe(&mut draft, source, &base, name);
+    }
     add_extras(&mut draft, source, &base, !voters_in(&read, voters).is_live());
     let rendered = draft.render_valid(&target)?.objects();
     // Without its Secret of users, the release has the same pods.
@@ -91,7 +97,9 @@ fn propose(source: Source<'_>, env: &ClusterEnv<'_>, target: &Target) -> Result<
     loop {
         let mut draft = read_settings(source, env, &arguments[..typed]);
         let base = draft.render_valid(target)?.objects();
-        let rendered: Vec<_> = voters_in(&base, source.voters).as_set().rqlite_container().args().collect();
+        let mut rendered: Vec<_> = voters_in(&base, source.voters).as_set().rqlite_container().args().collect();
+        // An older rqchart hasn't set this default.
+        rendered.retain(|it| flag_name(it) != AUTO_OPTIMIZE || source.container().flag(AUTO_OPTIMIZE).is_some());
         let same = rendered.iter().zip(&arguments).take_while(|(one, other)| one == other).count();
         if same == rendered.len() || same >= typed {
             draft.set("extraArgs", &arguments[same..]);

@@ -130,8 +130,8 @@ fn read_affinity(draft: &mut Draft, affinity: &Value, selector: &Value) {
     }
 }
 
-/// Sets the parts of probes that differ from `base`, which was rendered without them. Readers have other defaults than voters.
-pub(super) fn read_probes(draft: &mut Draft, source: Source<'_>, base: &[Manifest]) {
+/// Sets the parts of a probe that differ from `base`, which was rendered without them. Readers have other defaults than voters.
+pub(super) fn read_probe(draft: &mut Draft, source: Source<'_>, base: &[Manifest], name: &str) {
     let part = |set: &Manifest, name: &str, key: &str| match (&set.as_set().rqlite_container().json()[name], key) {
         (probe, "handler") => except(probe, |key| key.ends_with("Seconds") || key.ends_with("Threshold")),
         (probe, _) => probe[key].clone(),
@@ -140,15 +140,12 @@ pub(super) fn read_probes(draft: &mut Draft, source: Source<'_>, base: &[Manifes
     let pairs: Vec<_> = sets
         .filter_map(|set| source.objects.iter().find(|it| it.kind == set.kind && it.name == set.name).zip(Some(set)))
         .collect();
-    for name in ["startupProbe", "livenessProbe", "readinessProbe"] {
-        if source.container().json()[name].is_null() {
-            draft.put(name, Value::Null);
-            continue;
-        }
-        for key in ["handler", "initialDelaySeconds", "periodSeconds", "timeoutSeconds", "failureThreshold"] {
-            if pairs.iter().any(|(actual, base)| part(actual, name, key) != part(base, name, key)) {
-                draft.set(&format!("{name}.{key}"), part(source.voters, name, key));
-            }
+    if source.container().json()[name].is_null() {
+        return draft.put(name, Value::Null);
+    }
+    for key in ["handler", "initialDelaySeconds", "periodSeconds", "timeoutSeconds", "failureThreshold"] {
+        if pairs.iter().any(|(actual, base)| part(actual, name, key) != part(base, name, key)) {
+            draft.set(&format!("{name}.{key}"), part(source.voters, name, key));
         }
     }
 }

@@ -17,7 +17,7 @@ fn values_come_back_as_they_were_written() {
     for text in [
         "{}",
         "{replicas: 5, resources: {limits: {memory: null}}, antiAffinity: {host: hard}, livenessProbe: null}",
-        "{rqlite: {foreignKeys: true, raft: {snapshotWalSize: 8Mi}}, extraArgs: [-auto-vacuum-int=1h]}",
+        "{rqlite: {foreignKeys: true, database: {allowAutoVacuum: true}, raft: {snapshotWalSize: 8Mi}}, extraArgs: [-auto-vacuum-int=1h]}",
         "{readers: {replicas: 2, storage: {size: 1Gi}}, tls: {node: {issuer: {name: ca, extraDnsNames: [a.example]}}}}",
         "{backup: {automatic: {s3: {bucket: shop, path: a.gz, region: eu, credentialsSecret: {name: keys}}}}}",
     ] {

@@ -2,6 +2,7 @@
 
 use std::slice::Iter;
 
+use rqchart_core::internal::topology::{AUTO_OPTIMIZE, is_never};
 use rqchart_core::internal::{LARGE_STACKS, flag_value};
 use serde_json::Value;
 
@@ -60,6 +61,11 @@ impl<'a> ContainerView<'a> {
     /// Returns whether it has the variable with which `start.sh` gives rqlited's threads large stacks.
     pub fn has_large_stacks(self) -> bool {
         self.variable(LARGE_STACKS.0).value() == Some(LARGE_STACKS.1)
+    }
+
+    /// Returns whether rqlited runs `PRAGMA optimize` by itself, as it does without the flag.
+    pub fn optimizes(self) -> bool {
+        !self.flag(AUTO_OPTIMIZE).is_some_and(is_never)
     }
 
     pub fn resources(self) -> ResourcesView<'a> {

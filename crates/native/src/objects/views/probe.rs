@@ -12,6 +12,11 @@ impl<'a> ProbeView<'a> {
         list(self.0, "/exec/command").filter_map(Value::as_str).collect()
     }
 
+    /// Returns whether it tells a script of the chart to linger, or to wait for the log.
+    pub fn runs_long(self) -> bool {
+        self.command().last().is_some_and(|word| ["linger", "caught-up"].contains(word))
+    }
+
     /// Returns the path that it requests from a named port.
     pub fn path_at(self, port: &str) -> Option<&'a str> {
         self.0["httpGet"]["path"].as_str().filter(|_| self.0["httpGet"]["port"] == port)

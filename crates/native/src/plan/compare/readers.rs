@@ -22,7 +22,7 @@ pub(crate) fn has_same_pods(sets: [StatefulSetView<'_>; 2]) -> bool {
     are_same(pods, "affinity|topologySpreadConstraints|containers|volumes")
         && are_known(pods, "containers", &containers[1]["name"])
         && are_known(pods, "volumes", &"data".into())
-        && are_same(containers, "args|env|resources|volumeMounts|readinessProbe")
+        && are_same(containers, "args|env|resources|volumeMounts|startupProbe|readinessProbe")
         && ["args", "env", "volumeMounts"].iter().all(|key| are_known(containers, key, &Value::Null))
 }
 

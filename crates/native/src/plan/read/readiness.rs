@@ -34,7 +34,7 @@ fn container_reason(status: ContainerStatus<'_>, rqlite: &str) -> Option<String>
         Some(_) => reason_with_message(&state["waiting"])?,
         None if status.is_terminated() => format!("terminated with {}", exit_reason(&state["terminated"])?),
         None if name != rqlite => "runs, but isn't ready".to_owned(),
-        None if status.json()["started"] == false => "runs, but doesn't answer yet".to_owned(),
+        None if status.json()["started"] == false => "runs, but doesn't answer yet, or hasn't caught up".to_owned(),
         None => "runs, but knows no leader or hasn't caught up".to_owned(),
     };
     if let Some(last) = exit_reason(&status.json()["lastState"]["terminated"]).filter(|_| !status.is_terminated()) {

@@ -8,6 +8,7 @@ use crate::{Chart, Rendered, Renderer};
 
 /// The arguments that the default `membership.grace` renders.
 const REAP: &str = "-raft-reap-node-timeout=5m";
+const NO_OPTIMIZE: &str = "-auto-optimize-int=0s";
 const REAP_READERS: &str = "-raft-reap-read-only-node-timeout=5m";
 
 fn merged(target: &Value, patch: &Value) -> Result<Value, (String, String)> {
@@ -301,7 +302,10 @@ fn fields_that_identify_the_members_cannot_change() {
         ),
         // The rqlite container
         (container(json!({ "command": ["rqlited"] })), in_container.clone()),
-        (container(json!({ "args": [REAP, REAP_READERS, "-fk=true", "-join=elsewhere:4002"] })), in_container.clone()),
+        (
+            container(json!({ "args": [REAP, REAP_READERS, NO_OPTIMIZE, "-fk=true", "-join=elsewhere:4002"] })),
+            in_container.clone(),
+        ),
         (
             container(json!({ "command": ["sh", "-c", "exec sh /etc/rqlite/start.sh \"$@\"", "sh"] })),
             vec!["warning patch-identity /patches/0/merge/spec/template/spec/containers".to_owned()],
@@ -312,7 +316,10 @@ fn fields_that_identify_the_members_cannot_change() {
         ),
         (container(json!({ "ports": [{ "containerPort": 4002, "name": "r" }] })), in_container),
         // Allowed changes
-        (container(json!({ "image": "other", "tty": true, "args": [REAP_READERS, REAP, "-fk=true"] })), vec![]),
+        (
+            container(json!({ "image": "other", "tty": true, "args": [REAP_READERS, REAP, NO_OPTIMIZE, "-fk=true"] })),
+            vec![],
+        ),
         (set(json!({ "spec": { "revisionHistoryLimit": 3, "template": { "spec": { "hostIPC": true } } } })), vec![]),
     ] {
         assert_eq!(findings(&patches), expected, "{patches}");
@@ -347,15 +354,15 @@ fn arguments_missing_in_a_replaced_list_are_reported() {
     };
     let merge = "merge.spec.template.spec.containers";
     let all = "-raft-reap-node-timeout, -raft-reap-read-only-node-timeout, -auth, -join-as, -node-cert, -node-key, \
-               -node-ca-cert, -node-verify-client";
+               -node-ca-cert, -node-verify-client, -auto-optimize-int";
     let remove = json!({ "op": "remove", "path": "/spec/template/spec/containers/0/args" });
     for (values, patch, expected) in [
         (&closed, args(json!(["-raft-log-level=INFO"])), vec![lost(merge, all)]),
         (&closed, json!({ "kind": "StatefulSet", "json": [remove] }), vec![lost("json[0]", all)]),
         // Tuning arguments can be forgotten too, but they may have another value.
-        (&open, args(json!([REAP, REAP_READERS])), vec![lost(merge, "-raft-log-level")]),
-        (&open, args(json!([REAP, REAP_READERS, "-raft-log-level=INFO"])), vec![]),
-        (&open, args(json!([REAP, REAP_READERS, "-raft-log-level=WARN", "-fk"])), vec![]),
+        (&open, args(json!([REAP, REAP_READERS, NO_OPTIMIZE])), vec![lost(merge, "-raft-log-level")]),
+        (&open, args(json!([REAP, REAP_READERS, NO_OPTIMIZE, "-raft-log-level=INFO"])), vec![]),
+        (&open, args(json!([REAP, REAP_READERS, NO_OPTIMIZE, "-raft-log-level=WARN", "-fk"])), vec![]),
     ] {
         assert_eq!(messages(values, patch.clone()), expected, "{patch}");
     }
@@ -456,7 +463,7 @@ fn fields_that_identify_the_readers_cannot_change() {
         (
             "StatefulSet",
             "rqdb-readers",
-            json!({ "spec": { "template": { "spec": { "containers": [{ "name": "rqlite", "args": ["-join=elsewhere:4002"] }] } } } }),
+            json!({ "spec": { "template": { "spec": { "containers": [{ "name": "rqlite", "args": [NO_OPTIMIZE, "-join=elsewhere:4002"] }] } } } }),
             "spec/template/spec/containers",
         ),
     ] {

@@ -19,7 +19,7 @@ impl Run<'_> {
         let release = self.release_of(set).await?;
         let file = self.new_file(&release, "before-apply")?;
         let content = if allows_writes {
-            release.back_up(&file).await?
+            release.back_up_committed_rows(&file).await?
         } else {
             self.back_up_for_load(release, set, &file).await?
         };

@@ -17,11 +17,10 @@ use crate::plan::compare::fields::Difference;
 
 const SECOND: u64 = 1000;
 const MINUTE: u64 = 60 * SECOND;
-const HOUR: u64 = 60 * MINUTE;
 
 /// The lowest and the highest value with which a flag only tunes a node. Durations are in milliseconds.
 const USUAL: &[(&str, u64, u64)] = &[
-    ("-auto-optimize-int", HOUR, u64::MAX),
+    ("-auto-optimize-int", 0, 0),
     ("-cluster-connect-timeout", 5 * SECOND, 10 * MINUTE),
     ("-db-max-ro-conns", 16, 4096),
     ("-raft-apply-timeout", 5 * SECOND, 10 * MINUTE),

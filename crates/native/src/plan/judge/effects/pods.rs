@@ -1,6 +1,6 @@
 //! Judges fields of pods and their containers.
 
-use rqchart_core::internal::MIN_SCRIPT_TIMEOUT;
+use rqchart_core::internal::needed_timeout;
 use rqchart_core::internal::plan::Hazard;
 use rqchart_core::internal::topology::{HTTP_PORT, RAFT_PORT};
 use rqchart_core::plan::ConsequenceKind::{
@@ -73,20 +73,19 @@ pub(super) fn user(field: &Field<'_>) -> Effect {
     if field.hazards.contains(&Hazard::OtherUser) { rule![UserChange] } else { Effect::Unknown }
 }
 
-/// Users, TLS and the formation decide which of the chart's handlers a probe has, and how long it may take.
+/// Users, TLS, the formation and the version of the chart decide which of the chart's handlers a probe has, and how long it may take.
 pub(super) fn chart_probe(field: &Field<'_>) -> Effect {
     let [old, new] = field.values().map(ProbeView);
-    let needed = match (field.key, new.path_at("http").unwrap_or(&new.command().join(" "))) {
-        ("startupProbe", "/readyz?noleader" | "sh /etc/rqlite/ready.sh answers")
-        | ("readinessProbe", "/readyz?sync&timeout=3s" | "sh /etc/rqlite/ready.sh synced") => 5,
-        ("livenessProbe", "sh /etc/rqlite/alive.sh") | ("readinessProbe", "sh /etc/rqlite/ready.sh") => {
-            MIN_SCRIPT_TIMEOUT
-        }
-        _ => return Effect::Parts,
-    };
+    let needed =
+        |probe: ProbeView<'_>| needed_timeout(field.key, probe.path_at("http").unwrap_or(&probe.command().join(" ")));
+    let Some(new_needs) = needed(new) else { return Effect::Parts };
     let only_waits_longer = old.handler() == new.handler() && new.timeout_seconds() >= old.timeout_seconds();
-    if only_waits_longer || old.pace() != new.pace() || new.timeout_seconds() < Some(needed) {
+    if only_waits_longer || old.pace() != new.pace() || new.timeout_seconds() < Some(new_needs) {
         return Effect::Parts;
+    }
+    // Whether a script lingers or waits for the log depends on no other part of the release.
+    if needed(old).is_some() && new.runs_long() || old.runs_long() && !new.command().is_empty() {
+        return Effect::Harmless;
     }
     rule![AuthChange, UsersRemoved, ClientTlsChange, ImmutableField]
 }
