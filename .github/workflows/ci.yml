@@ -15,7 +15,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     env:
-      RUSTUP_TOOLCHAIN: 1.95.0 # warnings are errors, and each new version of clippy adds some
+      RUSTUP_TOOLCHAIN: 1.100.1 # warnings are errors, and each new version of clippy adds some
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component clippy,rustfmt
@@ -34,6 +34,8 @@ jobs:
           # They are linked against Alpine's musl.
           sudo docker cp --follow-link "$container:/lib/ld-musl-x86_64.so.1" /usr/lib/ld-musl-x86_64.so.1
           rqlited -version
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7
+        with: { node-version-file: web/package.json }
       - run: cargo xtask test --strict # fails without rqlited
         env:
           CHROMIUM: /usr/bin/google-chrome # Ubuntu has no package with Chromium itself
@@ -85,19 +87,6 @@ jobs:
           name: drill-logs-${{ matrix.rqlite }}
           path: target/tmp/kubernetes
 
-  minimum-rust:
-    name: Minimum Rust version
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
-      - name: cargo check with the version of Cargo.toml
-        run: |
-          version=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
-          rustup toolchain install "$version" --profile minimal
-          # The feature `live` needs a newer one.
-          cargo "+$version" check --locked --no-default-features -p rqchart-core -p rqchart -p rqchart-cli -p rqchart-wasm
-
   dependencies:
     name: Licences, advisories and sources of dependencies
     runs-on: ubuntu-24.04
@@ -107,4 +96,4 @@ jobs:
       - uses: EmbarkStudios/cargo-deny-action@a531616d8ce3b9177443e48a1159bc945a099823 # v2, runs `cargo deny check` with deny.toml
         with:
           arguments: --workspace # otherwise it checks only the package in the root
-          rust-version: 1.95.0
+          rust-version: 1.100.1

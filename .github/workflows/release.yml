@@ -27,6 +27,8 @@ jobs:
             echo "::error::The release would link to another repository. Run cargo run -p release -- repository $url and commit the result."
             exit 1
           fi
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7
+        with: { node-version-file: web/package.json }
       - run: cargo xtask web
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7
         with:

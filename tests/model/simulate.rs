@@ -451,7 +451,7 @@ fn the_reader_pool_has_its_own_limit_of_pods() {
     };
     let many = simulator(3, 20);
     let fewer = [scale("rqdb-readers", 12)];
-    assert!(findings(&many, &fewer).is_empty());
+    assert_eq!(findings(&many, &fewer).len(), 0);
     let trace = many.play(&Scenario::new("mine", "", fewer.to_vec()), 1);
     let readers = trace.pods.iter().filter(|pod| pod.name.starts_with("rqdb-readers")).count();
     assert_eq!((trace.verdict, trace.pods.len(), readers), (Verdict::Held, 15, 12), "{}", describe(&trace));
@@ -466,7 +466,7 @@ fn the_reader_pool_has_its_own_limit_of_pods() {
         assert_eq!(findings(&few, &[scale(which, replicas)]), Vec::from_iter(message), "{which} {replicas}");
     }
     // Both StatefulSets may be scaled at the same time. A hundred voters leave no room for readers.
-    assert!(findings(&few, &[ScenarioStep::scale(1, 5), scale("rqdb-readers", 4)]).is_empty());
+    assert_eq!(findings(&few, &[ScenarioStep::scale(1, 5), scale("rqdb-readers", 4)]).len(), 0);
     assert_eq!(findings(&few, &[scale("rqdb-readers-0", 5), scale("rqdb-readers", 4)]).len(), 1);
     let full = simulator(100, 2);
     assert_eq!(findings(&full, &[scale("rqdb-readers", 3)]), ["at most 0 pods of rqdb-readers are simulated"]);

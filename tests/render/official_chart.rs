@@ -188,7 +188,7 @@ fn a_restore_that_finds_no_upload_is_an_error() {
     let rendering = render(&values, &release("shop", "databases"));
     let found = rendering.findings.iter().find(|finding| finding.is_error()).expect("it is an error");
     assert_eq!((found.code.name(), found.path.as_str()), ("restore-own-backup", "/restore/s3"));
-    assert!(rendering.documents.is_empty());
+    assert_eq!(rendering.documents.len(), 0);
 }
 
 /// 12. 15 s to shut down, not restricted, and a dozen of Kubernetes' fields cannot be set.

@@ -118,7 +118,7 @@ fn an_upload_that_restore_loads_is_not_overwritten_unasked() {
         let store = |key| format!("--set {key}.s3.bucket=copies,{key}.s3.path=db.gz");
         let line = format!("apply --from-copy latest {} {}", store("backup.automatic"), store("restore"));
         person.fails(&line, "add: --set restore.s3=null,restore.gcs=null").await;
-        assert!(server.list("statefulsets").is_empty());
+        assert_eq!(server.list("statefulsets").len(), 0);
         person.ok(&format!("{line} --set restore.s3=null,restore.gcs=null")).await;
         assert!(has_table(server, "stored"));
     });

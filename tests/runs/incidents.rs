@@ -56,7 +56,7 @@ fn the_application_changes_with_its_hooks_while_a_quorum_is_left() {
         person.fails("apply --app broken --atomic", "back in its last working state").await;
         person.ok("rollback 1").await;
         assert_eq!(server.events(), "migrate 2, web 2, notify 2, migrate broken, web broken, web 2, undo 1, web 1");
-        assert!(database(server) == before);
+        assert_eq!(database(server), before);
         let history = person.cluster.history("rqdb").await.unwrap();
         assert_eq!(history.iter().map(|it| it.status).collect::<Vec<_>>(), [Succeeded, Succeeded, Reverted, Succeeded]);
         assert!(

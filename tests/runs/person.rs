@@ -253,7 +253,7 @@ fn check(change: &Change) -> Result<(), Failure> {
 pub fn desired(line: &str) -> Desired {
     static RENDERED: LazyLock<Mutex<BTreeMap<String, Desired>>> = LazyLock::new(Mutex::default);
     let flags: Vec<_> = [VALUES].into_iter().chain(arguments(line, "--set")).collect();
-    let mut application = argument(line, "--app").map(workloads::objects).unwrap_or_default();
+    let mut application = argument(line, "--app").map_or_default(workloads::objects);
     if line.contains("--new-selector") {
         workloads::change_selector(&mut application);
     }

@@ -359,7 +359,7 @@ fn is_selected(object: &Value, query: &str) -> bool {
 /// Applies a JSON merge patch.
 fn merged(mut object: Value, patch: Value) -> Value {
     let Value::Object(patch) = patch else { return patch };
-    let mut fields = object.as_object_mut().map(std::mem::take).unwrap_or_default();
+    let mut fields = object.as_object_mut().map_or_default(std::mem::take);
     for (key, value) in patch {
         let field = fields.entry(key).or_insert(Value::Null);
         *field = merged(field.take(), value);

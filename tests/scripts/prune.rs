@@ -152,7 +152,7 @@ fn it_continues_after_a_failed_removal() {
 fn counts_of_an_earlier_run_are_ignored() {
     let pod = pruner("rqdb", 3).rounds(2).answers(&fqdn("rqdb-0"), NODES, &nodes(GONE, "rqdb-0"));
     std::fs::write(pod.path("tmp/away"), "rqdb-3\nrqdb-3\n").unwrap();
-    assert!(prune(&pod).removals().is_empty());
+    assert_eq!(prune(&pod).removals().len(), 0);
 }
 
 fn a_missing_number_is_an_error() {
@@ -161,5 +161,5 @@ fn a_missing_number_is_an_error() {
     let run = pod.run_with_errors("prune.sh", &[]);
     assert_eq!(run.status.code(), Some(2), "{run:?}");
     assert!(pod.read("err").contains("REPLICAS"));
-    assert!(run.removals().is_empty());
+    assert_eq!(run.removals().len(), 0);
 }

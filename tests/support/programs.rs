@@ -80,9 +80,10 @@ pub fn rqchart_folder() -> &'static Path {
     })
 }
 
-/// Returns the folder of the profile that is tested, such as `target/debug`. The test itself is in its folder `deps`.
+/// Returns the folder of the profile that is tested, such as `target/debug`. The test itself is somewhere below it.
 fn build_folder() -> PathBuf {
-    env::current_exe().unwrap().parent().and_then(Path::parent).unwrap().to_owned()
+    let (test, profile) = (env::current_exe().unwrap(), if cfg!(debug_assertions) { "debug" } else { "release" });
+    test.ancestors().find(|folder| folder.ends_with(profile)).unwrap().to_owned()
 }
 
 /// Returns a command that finds `rqchart` on its PATH, and runs in a folder.

@@ -100,10 +100,10 @@ fn a_pin_outlives_its_tag_and_the_registry() {
     user.write("shop/values.yaml", "replicas: 5\ncustom: {greeting: hi}\n");
     user.push("1.0.0", &registry.host, "--plain-http");
     user.expect(&tagged, 0, &["replicas: 5"]);
-    assert!(user.expect(&format!("XDG_CACHE_HOME=/dev/null {pinned}"), 0, &[]) == first);
+    assert_eq!(user.expect(&format!("XDG_CACHE_HOME=/dev/null {pinned}"), 0, &[]), first);
     user.expect(&pinned.replace(":1.0.0", ":1.1.0"), 2, &["has the version 1.0.0, not 1.1.0"]);
     drop(registry);
-    assert!(user.expect(&pinned, 0, &[]) == first);
+    assert_eq!(user.expect(&pinned, 0, &[]), first);
     user.expect(&tagged, 2, &["cannot reach"]);
 }
 

@@ -27,8 +27,6 @@ before(async () => {
   if (skip) return;
   engine = await loadEngine();
   const browser = { addEventListener: () => {}, matchMedia: () => new EventTarget(), location: { hash: "" }, document: { querySelector: () => null } };
-  // Node.js 20 lacks it.
-  Map.groupBy ??= (all, keyOf) => [...all].reduce((groups, one) => groups.set(keyOf(one), [...(groups.get(keyOf(one)) ?? []), one]), new Map());
   Object.assign(globalThis, browser, { Worker: LocalWorker, HTMLInputElement: EventTarget });
   const root = fileURLToPath(new URL("..", import.meta.url));
   vite = await createServer({ root, configFile: false, logLevel: "error", server: { middlewareMode: true, ws: false, watch: null }, optimizeDeps: { noDiscovery: true } });

@@ -24,7 +24,7 @@ cargo xtask drills [NAME...]    run all drills as processes, for hours; or those
     --kubernetes                run them on the cluster of $KUBECONFIG; see tests/README.md first
     --sample                    run each drill once for each formation, and a few with each other kind of release
     --strict                    fail if a drill is skipped for an unexpected reason
-cargo xtask systems [NAME...]   compile for arm64, windows and macos, also with the oldest Rust; run the first two in QEMU and Wine
+cargo xtask systems [NAME...]   compile for arm64, windows and macos; run the first two in QEMU and Wine
     --strict                    fail if one is skipped
 cargo xtask codegen [--check]   write the generated files, or fail if one is not up to date
 cargo xtask codegen kubernetes  write the table of the fields of Kubernetes' objects

@@ -9,6 +9,7 @@ pub(crate) mod cluster;
 pub(crate) mod commands;
 mod connection;
 mod credentials;
+pub(crate) mod crypto;
 mod databases;
 mod dialer;
 pub(crate) mod gate;

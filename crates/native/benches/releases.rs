@@ -56,5 +56,5 @@ fn render(renderer: &Renderer, number: u32) {
     let rendering = Input { renderer, target: &target, values: &values }
         .run(rqchart::Operation::Render)
         .expect("the chart renders");
-    assert!(!black_box(rendering).documents.is_empty());
+    assert_ne!(black_box(rendering).documents.len(), 0);
 }

@@ -335,7 +335,7 @@ mod tests {
     fn the_readers_are_not_taken_for_the_database() {
         let values = json!({ "readers": { "replicas": 2 }, "services": { "perPod": { "enabled": true } } });
         assert!(texts(&values)[0].contains("service/rqdb-client 4001:4001"));
-        assert!(texts(&json!({ "services": { "client": { "enabled": false } } })).is_empty());
+        assert_eq!(texts(&json!({ "services": { "client": { "enabled": false } } })).len(), 0);
     }
 
     #[test]

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use rustls::client::Resumption;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::{CryptoProvider, ring, verify_tls12_signature, verify_tls13_signature};
+use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 use rustls::{
@@ -46,7 +46,7 @@ impl Tls {
         let mut roots = RootCertStore::empty();
         roots.add(certificate(&identity.authority)?).map_err(Failure::new)?;
         let key = PrivateKeyDer::from_pem_slice(identity.key.as_bytes()).map_err(Failure::new)?;
-        let config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+        let config = ClientConfig::builder_with_provider(Arc::new(crypto_provider()))
             .with_safe_default_protocol_versions()
             .map_err(Failure::new)?
             .with_root_certificates(roots)
@@ -60,7 +60,7 @@ impl Tls {
     /// # Errors
     /// When rustls refuses the configuration.
     pub fn blind() -> Outcome<Self> {
-        let provider = Arc::new(ring::default_provider());
+        let provider = Arc::new(crypto_provider());
         let config = ClientConfig::builder_with_provider(Arc::clone(&provider))
             .with_safe_default_protocol_versions()
             .map_err(Failure::new)?
@@ -136,4 +136,17 @@ impl ServerCertVerifier for AcceptAnyCertificate {
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
         self.0.signature_verification_algorithms.supported_schemes()
     }
+}
+
+/// Returns the algorithms for TLS and certificates.
+#[expect(deprecated, reason = "ring has no post-quantum algorithms, but needs only a C compiler")]
+pub(crate) fn crypto_provider() -> CryptoProvider {
+    rustls::crypto::ring::default_provider()
+}
+
+/// Starts the configuration of a test's TLS server.
+pub fn server_builder() -> rustls::ConfigBuilder<rustls::ServerConfig, rustls::WantsVerifier> {
+    rustls::ServerConfig::builder_with_provider(Arc::new(crypto_provider()))
+        .with_safe_default_protocol_versions()
+        .unwrap()
 }

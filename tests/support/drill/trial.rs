@@ -28,7 +28,7 @@ pub fn run(
 ) -> Result<(), Failed> {
     let (report, outcome) = drill.perform(form, dns_cache, Arc::clone(cluster));
     let report = report.map_or_else(|| "never came up".to_owned(), |report| report.to_string());
-    let failure = outcome.as_ref().err().map(|failure| format!("\n     {failure}")).unwrap_or_default();
+    let failure = outcome.as_ref().err().map_or_default(|failure| format!("\n     {failure}"));
     let _ = writeln!(io::stdout(), "     {name}: {report}{failure}");
     let folder = folder.join(name.replace("::", "-"));
     let logs = write_logs(&folder, &**cluster).map_or_else(|e| e.to_string(), |()| folder.display().to_string());

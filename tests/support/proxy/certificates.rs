@@ -8,11 +8,13 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use rcgen::{BasicConstraints, Certificate, CertificateParams, DnType, IsCa, Issuer, KeyPair};
+use rustls::RootCertStore;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::server::WebPkiClientVerifier;
-use rustls::{RootCertStore, ServerConfig};
 use serde_json::json;
 use tokio_rustls::TlsAcceptor;
+
+use crate::drill::tls::{crypto_provider, server_builder};
 
 const LIFE: Duration = Duration::from_secs(60);
 const API: &str = "client.authentication.k8s.io/v1";
@@ -38,8 +40,9 @@ impl Authority {
     pub(super) fn acceptor(&self) -> TlsAcceptor {
         let (mut roots, (certificate, key)) = (RootCertStore::empty(), self.issue(1000 * LIFE));
         roots.add(self.certificate.der().clone()).unwrap();
-        let config = ServerConfig::builder()
-            .with_client_cert_verifier(WebPkiClientVerifier::builder(roots.into()).build().unwrap());
+        let provider = Arc::new(crypto_provider());
+        let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), provider).build().unwrap();
+        let config = server_builder().with_client_cert_verifier(verifier);
         let key = PrivateKeyDer::Pkcs8(key.serialize_der().into());
         let mut config = config.with_single_cert(vec![certificate.der().clone()], key).unwrap();
         config.send_tls13_tickets = 0; // a resumed session would outlive its certificate

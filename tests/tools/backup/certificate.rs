@@ -3,6 +3,7 @@
 use std::fs;
 use std::sync::Arc;
 
+use rqchart_tests::drill::tls::server_builder;
 use rustls::ServerConfig;
 use rustls::pki_types::PrivatePkcs8KeyDer;
 use tempfile::TempDir;
@@ -24,7 +25,7 @@ impl Certificate {
         fs::write(&file, made.cert.pem()).unwrap();
         fs::write(&key_file, made.signing_key.serialize_pem()).unwrap();
         let key = PrivatePkcs8KeyDer::from(made.signing_key.serialize_der()).into();
-        let server = ServerConfig::builder().with_no_client_auth().with_single_cert(vec![made.cert.der().clone()], key);
+        let server = server_builder().with_no_client_auth().with_single_cert(vec![made.cert.der().clone()], key);
         Self { file, key_file, server: Arc::new(server.unwrap()), _folder: folder }
     }
 }

@@ -10,10 +10,11 @@ use std::thread;
 
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD, Engine as _};
 use rcgen::{BasicConstraints, Certificate, CertificateParams, DnType, IsCa, Issuer, KeyPair, SigningKey as _};
+use rqchart_tests::drill::tls::server_builder;
 use rqchart_tests::programs;
 use rqchart_tests::rqlited::{Process, reserve_port, wait};
 use rqchart_tests::skip::or_skip;
-use rustls::{ServerConfig, ServerConnection, StreamOwned};
+use rustls::{ServerConnection, StreamOwned};
 use serde_json::json;
 
 pub const PASSWORD: &str = "hunter22";
@@ -106,7 +107,7 @@ pub struct Store {
 
 impl Store {
     fn start(folder: &Path, certificate: Certificate, key: KeyPair) -> Self {
-        let tls = ServerConfig::builder().with_no_client_auth();
+        let tls = server_builder().with_no_client_auth();
         let tls = Arc::new(
             tls.with_single_cert(vec![certificate.der().clone()], key.serialize_der().try_into().unwrap()).unwrap(),
         );

@@ -72,6 +72,7 @@ impl Endpoint {
     }
 }
 
+#[expect(clippy::unused_async_trait_impl, reason = "the test's client blocks")]
 impl SqlEndpoint for Endpoint {
     fn checks_foreign_keys(&self) -> bool {
         true

@@ -40,7 +40,8 @@ interface Offer {
 
 async function makeOffer(now: Draft): Promise<Offer> {
   const state = { running: isRunning.peek(), missing: missingValues.peek() };
-  const [{ shared, texts }, [values = null]] = await Promise.all([ask("offer", { ...(await quoteSecretNumbers(now)), ...state }), ask("parse", now.text)]);
+  const quoted = await quoteSecretNumbers(now);
+  const [{ shared, texts }, [values = null]] = await Promise.all([ask("offer", { ...quoted, ...state }), ask("parse", now.text)]);
   const rows = rowsOf(texts, values);
   if (rows.length === 0) return { ...shared, rows };
   const chosen = chosenPaths(rows, isTicked);

@@ -68,7 +68,7 @@ fn row(source: &str, wanted: &mut Vec<String>) -> String {
     let lines = || source.lines().map(str::trim);
     let version =
         lines().find_map(|line| line.strip_prefix("const API_VERSION: &'static str = \"")?.strip_suffix("\";"));
-    let mut row = version.map(|version| format!("@{version}")).unwrap_or_default();
+    let mut row = version.map_or_default(|version| format!("@{version}"));
     for (field, rust) in lines().filter_map(|line| line.strip_prefix("pub ")?.strip_suffix(',')?.split_once(": ")) {
         let key = lines().find_map(|line| line.strip_suffix(&format!("\" => Field::Key_{field},"))).unwrap_or_default();
         let inner = rust.trim_end_matches('>').rsplit(['<', ' ']).next().unwrap_or_default();

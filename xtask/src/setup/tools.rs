@@ -49,15 +49,6 @@ pub(crate) fn install_kubernetes(version: &str) -> Result<PathBuf, String> {
     install_from_conda_forge(&format!("kubernetes-{version}"), &[&server, &client])
 }
 
-/// Installs a version of Rust with the standard libraries of other targets, and returns the folder with `cargo`.
-pub(crate) fn install_rust(version: &str, targets: &[&str]) -> Result<PathBuf, String> {
-    if !exists("micromamba") {
-        return Err("micromamba is not on PATH".to_owned());
-    }
-    let libraries: Vec<_> = targets.iter().map(|target| format!("rust-std-{target}={version}")).collect();
-    install_from_conda_forge(&format!("rust-{version}"), &[&format!("rust={version}"), &libraries.join(" ")])
-}
-
 /// Installs packages into a folder of this name, unless an earlier run has done it. Returns the folder with their programs.
 fn install_from_conda_forge(name: &str, packages: &[&str]) -> Result<PathBuf, String> {
     let prefix = folder().join(name);

@@ -1,6 +1,6 @@
 //! `cargo xtask systems`: compiles for ARM64 Linux, Windows and macOS, and runs the program in QEMU and Wine.
 //!
-//! It needs x86-64 Linux. The programs that run are built with the oldest Rust that `Cargo.toml` allows, so without the feature `live`.
+//! It needs x86-64 Linux. The programs that run are built without the feature `live`, which has C code.
 
 use std::env;
 use std::ffi::OsStr;
@@ -11,14 +11,11 @@ use std::process::Command;
 use super::session::Session;
 use super::{CARGO_TEST, print_failure, take_flag};
 use crate::command::{command, exists, output, root, run_command, target_dir};
-use crate::setup::{install_programs, tools};
+use crate::setup::{install_programs, install_target};
 
 const ARM64: &str = "aarch64-unknown-linux-gnu";
 const WINDOWS: &str = "x86_64-pc-windows-msvc";
 const MACOS: &str = "aarch64-apple-darwin";
-
-/// The version of Rust for macOS. The other systems use the oldest versions that the crates allow.
-const MACOS_RUST: &str = "1.96";
 
 const ARM64_GCC: &str = "aarch64-linux-gnu-gcc";
 const MINGW_GCC: &str = "x86_64-w64-mingw32-gcc";
@@ -50,22 +47,21 @@ pub(crate) fn systems(options: &[&str]) -> Result<(), String> {
 }
 
 fn arm64(session: &mut Session) -> Result<(), String> {
-    let rust = Rust::install(&oldest_rust("Cargo.toml"), &[ARM64, WINDOWS])?;
+    let target = Target::install(ARM64)?;
     require(&[(ARM64_GCC, "gcc-aarch64-linux-gnu"), ("qemu-aarch64", "qemu-user")])?;
-    if let Some(program) = rust.build(session, ARM64, || Ok(vec![format!("-Clinker={ARM64_GCC}")])) {
+    if let Some(program) = target.build(session, || Ok(vec![format!("-Clinker={ARM64_GCC}")])) {
         compare(session, "qemu-aarch64", &program, &[("QEMU_LD_PREFIX", "/usr/aarch64-linux-gnu".as_ref())]);
     }
     Ok(())
 }
 
 fn windows(session: &mut Session) -> Result<(), String> {
+    let target = Target::install(WINDOWS)?;
     // The release workflow also runs `xtask` and `release` on Windows.
-    let packages = "-p rqchart-cli -p xtask -p release";
-    Rust::install(&oldest_rust("crates/live/Cargo.toml"), &[WINDOWS])?.check(session, WINDOWS, packages);
+    target.check(session, "-p rqchart-cli -p xtask -p release");
 
-    let rust = Rust::install(&oldest_rust("Cargo.toml"), &[ARM64, WINDOWS])?;
     require(&[(MINGW_GCC, "gcc-mingw-w64-x86-64-win32"), ("wine", "wine")])?;
-    if let Some(program) = rust.build(session, WINDOWS, prepare_mingw) {
+    if let Some(program) = target.build(session, prepare_mingw) {
         let (prefix, libraries) = (folder().join("wine"), format!("Z:{}", folder().join("mingw").display()));
         let variables = [
             ("WINEPREFIX", prefix.as_os_str()),
@@ -80,7 +76,7 @@ fn windows(session: &mut Session) -> Result<(), String> {
 }
 
 fn macos(session: &mut Session) -> Result<(), String> {
-    Rust::install(MACOS_RUST, &[MACOS])?.check(session, MACOS, "--workspace --all-targets");
+    Target::install(MACOS)?.check(session, "--workspace --all-targets");
     Ok(())
 }
 
@@ -99,71 +95,50 @@ fn require(programs: &[(&str, &str)]) -> Result<(), String> {
     missing.map_or(Ok(()), |(program, _)| Err(format!("{program} is not on PATH")))
 }
 
-/// Returns the `rust-version` of a manifest.
-fn oldest_rust(manifest: &str) -> String {
-    let text = fs::read_to_string(root().join(manifest)).expect("it is in the repository");
-    let version = text.lines().find_map(|line| line.strip_prefix("rust-version = \"")?.split('"').next());
-    version.expect("the manifest has a rust-version").to_owned()
-}
-
 fn folder() -> PathBuf {
     root().join(target_dir()).join("systems")
 }
 
-/// A toolchain from conda-forge.
-struct Rust {
-    version: String,
-    /// The folder with `cargo` and `rustc`.
-    bin: PathBuf,
-}
+/// A platform whose standard library is installed.
+#[derive(Clone, Copy)]
+struct Target(&'static str);
 
-impl Rust {
-    /// Installs a version with the standard libraries of these targets.
-    fn install(version: &str, targets: &[&str]) -> Result<Self, String> {
+impl Target {
+    fn install(name: &'static str) -> Result<Self, String> {
         if (env::consts::OS, env::consts::ARCH) != ("linux", "x86_64") {
             return Err("this machine is not x86-64 Linux".to_owned());
         }
-        Ok(Self { version: version.to_owned(), bin: tools::install_rust(version, targets)? })
+        install_target(name).map(|()| Self(name))
     }
 
     /// Runs `cargo check` with the default features. The C code of dependencies isn't compiled.
-    fn check(&self, session: &mut Session, target: &str, packages: &str) {
-        let (line, mut cargo) = self.cargo(&format!("check --keep-going {packages}"), target);
+    fn check(self, session: &mut Session, packages: &str) {
+        let (line, mut cargo) = self.cargo(&format!("check --keep-going {packages}"));
         let no_compiler = root().join(FILES).join("no-compiler.sh");
         cargo.envs(["TARGET_CC", "TARGET_CXX", "TARGET_AR"].map(|name| (name, &no_compiler)));
-        session.check(&format!("Rust {} checks for {target}", self.version), || run_command(&line, &mut cargo));
+        session.check(&format!("the code checks for {}", self.0), || run_command(&line, &mut cargo));
     }
 
     /// Builds the program without `live`, and returns its path without `.exe`. `linker` returns the flags of rustc for linking.
-    fn build(
-        &self,
-        session: &mut Session,
-        target: &str,
-        linker: impl FnOnce() -> Result<Vec<String>, String>,
-    ) -> Option<PathBuf> {
-        let (line, mut cargo) = self.cargo("rustc -p rqchart-cli --bin rqchart --no-default-features", target);
-        let name = format!("Rust {} builds for {target}", self.version);
+    fn build(self, session: &mut Session, linker: impl FnOnce() -> Result<Vec<String>, String>) -> Option<PathBuf> {
+        let (line, mut cargo) = self.cargo("rustc -p rqchart-cli --bin rqchart --no-default-features");
+        let name = format!("the CLI builds for {}", self.0);
         let is_built = session.check(&name, || run_command(&line, cargo.arg("--").args(linker()?)));
-        is_built.then(|| folder().join(&self.version).join(target).join("systems/rqchart"))
+        is_built.then(|| folder().join(self.0).join("systems/rqchart"))
     }
 
-    /// Returns a command of this toolchain, and its line for the log. Warnings are errors.
-    fn cargo(&self, arguments: &str, target: &str) -> (String, Command) {
-        let line = format!("cargo {arguments} --quiet --locked --profile systems --target {target}");
-        let path = env::var_os("PATH").unwrap_or_default();
-        let path = env::join_paths([self.bin.clone()].into_iter().chain(env::split_paths(&path)));
+    /// Returns a command for this platform, and its line for the log. Warnings are errors.
+    fn cargo(self, arguments: &str) -> (String, Command) {
+        let line = format!("cargo {arguments} --quiet --locked --profile systems --target {}", self.0);
         let mut cargo = command(&line);
-        cargo.env("PATH", path.expect("the path of the repository has no colon")).env("RUSTC", self.bin.join("rustc"));
-        cargo.env("CARGO_TARGET_DIR", folder().join(&self.version)).env("CARGO_ENCODED_RUSTFLAGS", "-Dwarnings");
-        // With rustup's value, rustc loads rustup's compiler of the same version, which has no library for the target.
-        cargo.env_remove("LD_LIBRARY_PATH");
+        cargo.env("CARGO_TARGET_DIR", folder()).env("CARGO_ENCODED_RUSTFLAGS", "-Dwarnings");
         (line, cargo)
     }
 }
 
 /// Fills the folder `mingw` with libraries that replace Microsoft's SDK, and with one that Wine lacks. Returns the flags for rustc.
 ///
-/// conda-forge has Rust's standard library only for the target `msvc`, which is also that of the release.
+/// The target is `msvc`, as in the release.
 fn prepare_mingw() -> Result<Vec<String>, String> {
     let libraries = folder().join("mingw");
     fs::create_dir_all(&libraries).map_err(|error| format!("{}: {error}", libraries.display()))?;

@@ -73,8 +73,7 @@ async fn show(args: &StatusArgs, cluster: &Cluster, before: &str) -> Result<Verd
         }
     }
     let screen = |Report { status, rows }: &Report| {
-        status_text::screen(status)
-            + &rows.as_ref().map(|rows| format!("\n{}", text::comparison(rows))).unwrap_or_default()
+        status_text::screen(status) + &rows.as_ref().map_or_default(|rows| format!("\n{}", text::comparison(rows)))
     };
     let text = match args.output {
         Format::Text if releases.is_empty() && reports.is_empty() => "No namespace has a release.\n".to_owned(),

@@ -61,7 +61,7 @@ impl Boundary {
 
     fn get() -> &'static Self {
         let of_job = |root| Self::new("the repository", &[(Path::new(&root), Contents::WorkTree)]);
-        BOUNDARY.get_or_init(|| env::var_os(ROOT).filter(|root| !root.is_empty()).map(of_job).unwrap_or_default())
+        BOUNDARY.get_or_init(|| env::var_os(ROOT).filter(|root| !root.is_empty()).map_or_default(of_job))
     }
 
     /// Returns the folder of the first link that a commit may have brought. The job has made the others.

@@ -55,7 +55,7 @@ pub(crate) fn list(problems: &[&Problem]) -> String {
 }
 
 fn database(status: &Status) -> Option<String> {
-    let fits = status.max_database_bytes.map(|bytes| format!(", and may grow to {}", size(bytes))).unwrap_or_default();
+    let fits = status.max_database_bytes.map_or_default(|bytes| format!(", and may grow to {}", size(bytes)));
     let reason = if status.shares_disk { ", because its StorageClass doesn't enforce storage.size" } else { "" };
     Some(format!("{}{fits}{reason}. Its Raft log has {}", size(status.database_bytes?), size(status.raft_log_bytes?)))
 }

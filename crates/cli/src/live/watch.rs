@@ -16,10 +16,10 @@ const INTERVAL: Duration = Duration::from_secs(2);
 /// How long the revert after an interruption may take.
 const ENDING: Duration = Duration::from_secs(60);
 
-/// On a terminal, shows the time and the pods while a release is locked. It never returns.
-pub(super) async fn show_pods(cluster: &Cluster, is_wanted: bool) -> std::convert::Infallible {
+/// On a terminal, shows the time and the pods while a release is locked.
+pub(super) async fn show_pods(cluster: &Cluster, is_wanted: bool) -> ! {
     if !is_wanted || !report::can_redraw() {
-        return std::future::pending().await;
+        std::future::pending::<()>().await;
     }
     let mut start = Instant::now();
     loop {

@@ -87,7 +87,6 @@ fn cpu_time(thread: &Path) -> Option<Duration> {
 
 #[cfg(test)]
 mod tests {
-    use rqchart::internal::RendererExt as _;
     use rqchart::{Input, Target};
 
     use super::*;
@@ -96,7 +95,7 @@ mod tests {
     fn the_built_in_chart_is_not_watched() {
         let renderer = Renderer::new(Chart::embedded()).unwrap().with_runner(|_| panic!("the runner was called"));
         let input = Input { renderer: &renderer, target: &Target::default(), values: &renderer.merge(&[]) };
-        assert!(!input.run(rqchart::Operation::Render).unwrap().documents.is_empty());
+        assert_ne!(input.run(rqchart::Operation::Render).unwrap().documents.len(), 0);
     }
 
     #[test]

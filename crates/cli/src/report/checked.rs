@@ -98,7 +98,7 @@ pub(super) fn unique(checked: &[Checked]) -> Vec<Unique<'_>> {
 impl<'c> Unique<'c> {
     /// Names the file only where the finding doesn't say where it is.
     pub(super) fn of(file: &'c str, finding: &'c Finding) -> Self {
-        Self { finding, file: Some(file).filter(|_| finding.location.is_none()), others: 0 }
+        Self { finding, file: finding.location.is_none().then_some(file), others: 0 }
     }
 
     /// Returns the files that have the finding, if it is in none of them.

@@ -230,7 +230,7 @@ fn renames(root: &Path, commit: &str) -> Result<BTreeMap<PathBuf, PathBuf>, Fail
     let arguments = ["diff", "--cached", "-z", "--name-status", "--find-renames", "--diff-filter=R", commit, "--"];
     let list = run(git(root).args(arguments))?;
     let fields: Vec<_> = list.split_terminator('\0').collect();
-    Ok(fields.chunks_exact(3).map(|rename| (rename[2].into(), rename[1].into())).collect())
+    Ok(fields.as_chunks::<3>().0.iter().map(|rename| (rename[2].into(), rename[1].into())).collect())
 }
 
 fn outside_of_sparse_checkout(root: &Path) -> Result<BTreeMap<PathBuf, String>, Failure> {

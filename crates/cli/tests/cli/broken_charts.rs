@@ -260,7 +260,7 @@ fn a_file_that_is_not_text_is_named() {
 fn files_that_do_not_belong_to_a_chart_are_ignored() {
     let workdir = edited(&[("chart/templates/notes.txt", "{{"), ("chart/mine/a.tera", "{{")]);
     workdir.run("ln -s /nowhere chart/mine.yaml && mkfifo chart/templates/pipe").success();
-    assert!(workdir.run(TEMPLATE).success() == workdir.run("rqchart template rqdb").success());
+    assert_eq!(workdir.run(TEMPLATE).success(), workdir.run("rqchart template rqdb").success());
 }
 
 #[test]

@@ -74,7 +74,7 @@ fn a_chart_from_a_checkout_on_windows_is_the_same_chart() {
         workdir.write(&format!("chart/{path}"), format!("\u{feff}{text}"));
     }
     let expected = workdir.run("rqchart template rqdb");
-    assert!(workdir.run("rqchart template rqdb --chart chart").success() == expected.success());
+    assert_eq!(workdir.run("rqchart template rqdb --chart chart").success(), expected.success());
     workdir.run("rqchart package --chart chart -f chart/values.yaml").success();
     assert!(workdir.bytes("rqlite-0.1.0.tgz") == workdir.bytes("built-in/rqlite-0.1.0.tgz"), "the package differs");
 }
@@ -98,8 +98,9 @@ fn a_chart_mounted_from_a_config_map_works() {
     let workdir = Workdir::new();
     workdir.run("rqchart create chart && mkdir mount && mv chart mount/..2026 && ln -s ..2026 mount/..data").success();
     workdir.run("cd mount && for f in ..2026/*; do ln -s ..data/${f##*/} ${f##*/}; done").success();
-    assert!(
-        workdir.run("rqchart template rqdb --chart mount").success() == workdir.run("rqchart template rqdb").success()
+    assert_eq!(
+        workdir.run("rqchart template rqdb --chart mount").success(),
+        workdir.run("rqchart template rqdb").success()
     );
 }
 

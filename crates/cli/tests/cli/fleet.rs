@@ -81,7 +81,7 @@ fn all_mistakes_are_reported_and_nothing_is_written() {
     $ rqchart template --fleet fleet 2>&1 | tail -1
     note: 2 of 5 releases have errors, so nothing was printed
     "#);
-    assert!(workdir.files("out") == before);
+    assert_eq!(workdir.files("out"), before);
 }
 
 #[test]

@@ -122,7 +122,7 @@ fn each_release_of_a_fleet_has_its_chart_also_after_a_change() {
     workdir.run("rm db/staging/shop.yaml; rqchart template --fleet db --output-dir fresh").success();
     assert_eq!(workdir.run("rqchart template --fleet db --output-dir deploy").code, 0);
     assert_eq!(workdir.listing("deploy"), workdir.listing("fresh"));
-    assert!(workdir.files("deploy") == workdir.files("fresh"));
+    assert_eq!(workdir.files("deploy"), workdir.files("fresh"));
 }
 
 #[test]
@@ -161,7 +161,7 @@ fn the_library_loads_the_same_chart() {
     let renderer = Renderer::new(Chart::load_for(&merge(&layers)).unwrap()).unwrap();
     let input = Input { renderer: &renderer, target: &Target::default(), values: &renderer.merge(&layers) };
     let manifests = input.run(Operation::Render).unwrap().into_manifests().unwrap();
-    assert!(manifests.to_string() == workdir.run("rqchart template -f db/shop.yaml").success());
+    assert_eq!(manifests.to_string(), workdir.run("rqchart template -f db/shop.yaml").success());
 }
 
 #[test]

@@ -154,7 +154,7 @@ fn outdated_scripts_get_a_warning_whose_recipe_ends_it() {
         assert!(create.success().contains(origin) && !create.success().contains("edited"), "{create}");
         assert_eq!(workdir.listing("new"), "Chart.yaml\n");
         workdir.run("rqchart lint --strict --chart new").success();
-        assert!(workdir.run("rqchart template --chart new").success() == workdir.run("rqchart template").success());
+        assert_eq!(workdir.run("rqchart template --chart new").success(), workdir.run("rqchart template").success());
         let plan = |sides: &str| workdir.run(&format!("rqchart plan {sides}")).to_string();
         let (forward, back) = (plan("chart new"), plan("new chart"));
         assert!(!forward.contains("outdated-scripts") && !forward.contains("older-scripts"), "{commit}: {forward}");

@@ -30,7 +30,7 @@ fn documents_name_their_template_and_come_in_install_order() {
 fn the_library_renders_the_same_text() {
     let workdir = Workdir::new();
     let manifests = rqchart::render("replicas: 5", &rqchart::Target::new("rqdb", "db")).unwrap();
-    assert!(workdir.run("rqchart template rqdb -n db --set replicas=5").success() == manifests.to_string());
+    assert_eq!(workdir.run("rqchart template rqdb -n db --set replicas=5").success(), manifests.to_string());
 }
 
 #[test]

@@ -279,7 +279,7 @@ fn set_file_keeps_a_byte_order_mark() {
     let workdir = Workdir::new();
     workdir.write("note", "\u{feff}x");
     let template = |flag: &str| workdir.run(&format!("rqchart template {flag}")).success().to_owned();
-    assert!(template("--set-file podAnnotations.a=note") == template("--set podAnnotations.a=\u{feff}x"));
+    assert_eq!(template("--set-file podAnnotations.a=note"), template("--set podAnnotations.a=\u{feff}x"));
 }
 
 #[test]

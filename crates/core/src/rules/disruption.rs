@@ -54,7 +54,7 @@ pub(super) fn quorum(topology: &Topology, findings: &mut Vec<Finding>) {
 pub(super) fn blocked_drains(topology: &Topology, findings: &mut Vec<Finding>) {
     let cluster = &topology.cluster;
     let voters = (&topology.voters, VOTERS, i64::from(cluster.replicas));
-    let voters = Some(voters).filter(|_| cluster.replicas == 1 || cluster.tolerated_losses > 0);
+    let voters = (cluster.replicas == 1 || cluster.tolerated_losses > 0).then_some(voters);
     let readers = topology.readers.as_ref().map(|set| {
         let max_replicas = topology.autoscaler.as_ref().map(|autoscaler| autoscaler.max_replicas);
         (set, READERS, max_replicas.unwrap_or_else(|| set.replicas.unwrap_or_default().into()))

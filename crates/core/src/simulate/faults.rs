@@ -19,7 +19,7 @@ impl World<'_> {
     /// The pods that have each of the [`PARTS`] now.
     pub(super) fn roles(&self) -> [Pods; PARTS.len()] {
         let Some(leader) = self.leader() else { return [Pods::NONE; PARTS.len()] };
-        let one = |pod: Option<usize>| pod.map(Pods::one).unwrap_or_default();
+        let one = |pod: Option<usize>| pod.map_or_default(Pods::one);
         let others = self.pods[leader].members().voters - Pods::one(leader);
         let follower = one(others.iter().last());
         [Pods::one(leader), follower, one((others - follower).iter().next())]

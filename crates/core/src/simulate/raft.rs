@@ -172,7 +172,7 @@ impl World<'_> {
     /// Updates the timers that remove an unreachable member.
     fn settle_membership(&mut self, pod: usize, leader: Option<usize>) {
         let leader = leader.filter(|leader| *leader != pod && !self.has_contact(*leader, pod));
-        let members = leader.map(|leader| self.pods[leader].members()).unwrap_or_default();
+        let members = leader.map_or_default(|leader| self.pods[leader].members());
         let unreachable = members.contains(pod);
         let grace = if members.voters.contains(pod) { self.settings.grace } else { self.settings.reader_grace };
         let frozen = self.pods[pod].frozen && self.pods[pod].powered;

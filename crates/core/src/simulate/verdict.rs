@@ -159,7 +159,7 @@ impl World<'_> {
             return format!("{} was not created{why}", self.name(pod));
         }
         let newest = (0..self.pods.len()).max_by_key(|pod| self.pods[*pod].disk.log.position());
-        let members = newest.map(|pod| self.pods[pod].members()).unwrap_or_default();
+        let members = newest.map_or_default(|pod| self.pods[pod].members());
         if members.is_empty() {
             return "no cluster was created".to_owned();
         }

@@ -84,7 +84,7 @@ pub fn hazards(statement: &str) -> Vec<Hazard> {
         let (before, name) = (tokens.get(name + 1..call.first).unwrap_or_default(), tokens[name].name());
         let hazard = if kind.is("trigger") {
             let step = before.rsplit(|token| token.is("begin ;")).next().unwrap_or_default();
-            let table = written_table(step).map(|(_, table)| step[table].name()).unwrap_or_default();
+            let table = written_table(step).map_or_default(|(_, table)| step[table].name());
             Hazard { source, table, column: assigned_column(step), trigger: Some(name) }
         } else if let Some(column) = column_with_default(before, usize::from(tokens[0].is("create"))) {
             Hazard { source, table: name, column: Some(column), trigger: None }

@@ -348,7 +348,7 @@ mod tests {
         };
         assert_eq!(intervals(json!({ "image": { "tag": "custom" } })), ["-auto-optimize-int=0s"]);
         assert_eq!(intervals(json!({ "extraArgs": ["-auto-optimize-int=1h"] })), ["-auto-optimize-int=1h"]);
-        assert!(intervals(json!({ "image": { "tag": "8.29.0" } })).is_empty());
+        assert_eq!(intervals(json!({ "image": { "tag": "8.29.0" } })).len(), 0);
     }
 
     #[test]

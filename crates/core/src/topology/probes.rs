@@ -270,7 +270,7 @@ mod tests {
     fn commands(values: &Value) -> [String; 3] {
         let probes = resolved(values).voters.pod.probes.clone();
         [probes.startup, probes.liveness, probes.readiness].map(|probe| {
-            let handler = Value::from(probe.map(|it| it.handler).unwrap_or_default());
+            let handler = Value::from(probe.map_or_default(|it| it.handler));
             let words = handler["exec"]["command"].as_array().into_iter().flatten().skip(1).filter_map(Value::as_str);
             words.collect::<Vec<_>>().join(" ").replace("/etc/rqlite/", "")
         })

@@ -177,7 +177,7 @@ impl Release {
     pub(crate) async fn migration_command(&self) -> Result<Option<String>> {
         let history = self.readable_history().await?;
         let unfinished = history.last().filter(|last| last.is_at_application());
-        let hooks = unfinished.or(applied_application(&history)).map(Revision::hooks).unwrap_or_default();
+        let hooks = unfinished.or(applied_application(&history)).map_or_default(Revision::hooks);
         let has_jobs = Event::UPGRADE.iter().flat_map(|event| Hook::of_event(&hooks, event.name())).any(Hook::runs);
         Ok(has_jobs.then(|| self.commands().rqchart("apply", "--reuse-values --run-hooks")))
     }

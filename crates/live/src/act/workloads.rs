@@ -22,14 +22,14 @@ const SETTLING: Duration = Duration::from_secs(3);
 
 /// A wait that has failed.
 pub(super) struct Unready {
-    pub(super) error: Error,
+    pub(super) error: Box<Error>,
     /// Those that have failed, or else those that weren't done in time.
     pub(super) workloads: Vec<ObjectRef>,
 }
 
 impl From<Unready> for Error {
     fn from(unready: Unready) -> Self {
-        unready.error
+        *unready.error
     }
 }
 
@@ -142,7 +142,7 @@ impl Cluster {
         {
             error = error.and(&watch.logs.describe(&self.api, objects).await);
         }
-        Err(Unready { error, workloads: watches.iter().map(|it| it.manifest.reference()).collect() })
+        Err(Unready { error: Box::new(error), workloads: watches.iter().map(|it| it.manifest.reference()).collect() })
     }
 
     /// Returns the result of the wait, or fails while waiting can help. `None` begins the time limit again, because a StatefulSet has

@@ -74,7 +74,7 @@ impl Activity {
 pub(super) fn this_process() -> String {
     let variable = ["HOSTNAME", "COMPUTERNAME"].iter().find_map(|name| std::env::var(name).ok());
     let host = variable.or_else(|| std::fs::read_to_string("/etc/hostname").ok()).unwrap_or_default();
-    let place = host.split_whitespace().next().map(|name| format!(" on {name}")).unwrap_or_default();
+    let place = host.split_whitespace().next().map_or_default(|name| format!(" on {name}"));
     format!("process {}{place}", std::process::id())
 }
 

@@ -28,7 +28,7 @@ impl Commands {
     /// Returns a command for an object that may be in another namespace.
     pub(crate) fn kubectl_in(&self, namespace: Option<&str>, arguments: &str) -> String {
         let Some(namespace) = namespace else { return self.kubectl(arguments) };
-        let context = self.flags.splitn(3, ' ').nth(2).map(|flags| format!(" {flags}")).unwrap_or_default();
+        let context = self.flags.splitn(3, ' ').nth(2).map_or_default(|flags| format!(" {flags}"));
         format!("kubectl {arguments} -n {}{context}", quoted(namespace))
     }
 

@@ -312,6 +312,6 @@ impl End {
 }
 
 fn busy(release: &str, lease: Option<&Manifest>) -> Error {
-    let holder = lease.map(|lease| format!(": {}", Holder::read(lease))).unwrap_or_default();
+    let holder = lease.map_or_default(|lease| format!(": {}", Holder::read(lease)));
     Error::conflict(format!("another run is changing {release}{holder}. Try again when it has ended"))
 }

@@ -16,7 +16,7 @@ pub(super) fn choose(
     let (name, default_port) =
         if server.scheme_str() == Some("https") { ("HTTPS_PROXY", 443) } else { ("HTTP_PROXY", 80) };
     let through =
-        |proxy: &str, exceptions: &str| Matcher::builder().all(proxy).no(exceptions).build().intercept(server);
+        |proxy: &str, exceptions: &str| Matcher::builder().all(proxy).no(exceptions).build_lossy().intercept(server);
     // The URL may have a password, so the message doesn't show it.
     let invalid = |name: &str| format!("{name} must be the URL of an http, https or socks5 proxy");
     if let Some(proxy) = explicit {

@@ -92,7 +92,7 @@ impl Node {
     /// Returns what rqlited has counted since it has started.
     async fn counters(&self, group: &str) -> Result<Value> {
         let mut answer = self.get_json(&format!("/debug/vars?key={group}")).await?;
-        Ok(answer.get_mut(group).map(Value::take).unwrap_or_default())
+        Ok(answer.get_mut(group).map_or_default(Value::take))
     }
 
     /// Returns whether this process has loaded the backup of `restore`, and nothing has changed its database since.
@@ -136,7 +136,7 @@ impl Node {
 
     /// Transfers the leadership to a certain voter, or to any other.
     pub(crate) async fn step_down(&self, successor: Option<&str>) -> Result<()> {
-        let body = successor.map(|id| json!({ "id": id }).to_string()).unwrap_or_default();
+        let body = successor.map_or_default(|id| json!({ "id": id }).to_string());
         self.connect().await?.ask(Method::POST, "/leader?wait", "leader-ops", body).await.map(drop)
     }
 

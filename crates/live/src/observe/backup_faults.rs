@@ -78,7 +78,7 @@ impl Release {
 
     async fn full_volume(&self, claim: &Manifest, job: PodView<'_>) -> FullVolume {
         let (secrets, classes) = tokio::join!(self.revision_secrets(), self.api.list::<StorageClass>(""));
-        let applied = revision::newest(&secrets.unwrap_or_default()).map(|it| it.objects()).unwrap_or_default();
+        let applied = revision::newest(&secrets.unwrap_or_default()).map_or_default(|it| it.objects());
         let class = classes.unwrap_or_default().into_iter().find(|it| claim.spec()["storageClassName"] == it.name);
         let sizes = [claim.as_claim().capacity(), claim.as_claim().requested_size()];
         FullVolume {
@@ -147,7 +147,7 @@ fn held_backups(cron_job: &Manifest, pods: &[Manifest]) -> Vec<String> {
     let is_backup =
         |pod: &&Manifest| is_pod_of(cron_job, pod) && !pod.as_pod().upload_container().variable(TEST_VARIABLE).exists();
     let succeeded = pods.iter().filter(is_backup).filter(|pod| pod.phase() == Some("Succeeded"));
-    succeeded.max_by_key(|pod| created(pod)).map(held::reported_by).unwrap_or_default()
+    succeeded.max_by_key(|pod| created(pod)).map_or_default(held::reported_by)
 }
 
 /// Returns the last failure since the last success. Pods know its cause, but a Job deletes them at its deadline.

@@ -351,7 +351,7 @@ impl Observation {
     pub(crate) fn log_command(&self, pod: &str) -> String {
         let container =
             self.pod(pod).filter(|pod| pod.has_other_first_container).map(|pod| &self.set_of(pod).container);
-        self.commands.kubectl(&format!("logs {pod}{}", container.map(|name| format!(" -c {name}")).unwrap_or_default()))
+        self.commands.kubectl(&format!("logs {pod}{}", container.map_or_default(|name| format!(" -c {name}"))))
     }
 
     /// Returns the pod of a release that has no other, if rqlited can't open its data.

@@ -39,7 +39,7 @@ pub(crate) struct ReleaseObjects {
 impl ReleaseObjects {
     /// `known` are the names of some objects of the release: see [`stub`].
     pub(crate) async fn read(api: &Api, known: Vec<Manifest>, revision: Option<&Revision>) -> Self {
-        let mut expected = revision.map(|it| it.objects_and_hooks().0).unwrap_or_default();
+        let mut expected = revision.map_or_default(|it| it.objects_and_hooks().0);
         expected.retain(|object| !IGNORED.contains(&object.known_kind()));
         let mut found = Self::default();
         found.fetch(api, [known.as_slice(), &expected].concat()).await;

@@ -252,7 +252,7 @@ pub(crate) fn rollback_target(history: &[Revision]) -> Option<u32> {
 
 /// Returns the objects that the last success and the runs after it have applied. Some of them have no label.
 pub(crate) fn applied_by(history: &[Revision]) -> Vec<Manifest> {
-    let temporary = |revision: &Revision| revision.journal.as_ref().map(Journal::temporary).unwrap_or_default();
+    let temporary = |revision: &Revision| revision.journal.as_ref().map_or_default(Journal::temporary);
     applied_revisions(history).flat_map(|revision| [revision.objects(), temporary(revision)]).flatten().collect()
 }
 

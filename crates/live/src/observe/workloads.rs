@@ -130,7 +130,7 @@ impl Release {
 }
 
 fn named_by(history: &[Revision]) -> Vec<Manifest> {
-    let objects = applied_application(history).or(history.last()).map(Revision::objects).unwrap_or_default();
+    let objects = applied_application(history).or(history.last()).map_or_default(Revision::objects);
     let mut found: Vec<_> = Parts::read(&objects).application.into_iter().cloned().collect();
     found.retain(|it| it.is_kind("Pod") || it.pod_template().is_some());
     found.extend(last_open_hook(history).map(|(_, hook)| hook));

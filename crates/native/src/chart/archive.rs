@@ -131,7 +131,7 @@ mod tests {
         let bytes = pack(&chart);
         assert_eq!(bytes, pack(&chart));
         let files = |chart: &Chart| chart.files().map(|(path, text)| format!("{path}\n{text}")).collect::<Vec<_>>();
-        assert!(files(&unpack(&bytes).unwrap()) == files(&chart));
+        assert_eq!(files(&unpack(&bytes).unwrap()), files(&chart));
     }
 
     #[test]

@@ -20,7 +20,7 @@ impl Chart {
     /// Returns the schema of its own values alone, without their defaults. Null if it has none.
     #[cfg(feature = "package")]
     pub(crate) fn own_schema(&self) -> Result<Value, Error> {
-        Ok(self.custom_schema()?.map(|schema| schema.with_defaults(&Value::Null, false)).unwrap_or_default())
+        Ok(self.custom_schema()?.map_or_default(|schema| schema.with_defaults(&Value::Null, false)))
     }
 
     pub(crate) fn custom_schema(&self) -> Result<Option<CustomSchema>, Error> {

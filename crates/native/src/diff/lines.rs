@@ -72,6 +72,6 @@ mod tests {
         let lines: Vec<_> = (0..50_000).map(|line| line.to_string()).collect();
         let old: Vec<_> = lines.iter().map(String::as_str).collect();
         let new: Vec<_> = old.iter().rev().copied().collect();
-        assert!(patched(&old, &new) == new);
+        assert_eq!(patched(&old, &new), new);
     }
 }

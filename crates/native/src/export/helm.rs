@@ -69,7 +69,7 @@ const IGNORED: &str = "# These are values for rqchart. The chart itself has none
 
 fn description(topology: &Topology, chart: &ChartInfo) -> String {
     let Topology { release, namespace, .. } = topology;
-    let version = topology.rqlite_version.map(|version| format!("appVersion: \"{version}\"\n")).unwrap_or_default();
+    let version = topology.rqlite_version.map_or_default(|version| format!("appVersion: \"{version}\"\n"));
     format!(
         "{WRITTEN_BY}{release} in the namespace {namespace}\n\
          # Your changes here will be lost, except for the version: change your values, and export the chart again.\n\

@@ -116,7 +116,7 @@ impl<'t> ResourceList<'t> {
         let object = |item: &NewItem| match item {
             NewItem::Kept(index) => self.items[*index].object.clone(),
             NewItem::Added(document) => {
-                documents::read(document).into_iter().flatten().next().map(|(object, _)| object).unwrap_or_default()
+                documents::read(document).into_iter().flatten().next().map_or_default(|(object, _)| object)
             }
         };
         list["items"] = items.iter().map(object).collect();

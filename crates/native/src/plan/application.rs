@@ -41,7 +41,7 @@ impl ApplicationChange<'_> {
     /// Returns the steps of the hooks for some events, such as `pre-upgrade` and `post-upgrade`.
     pub fn hook_steps(self, events: &[&str]) -> ApplicationSteps {
         let (before, after): (Vec<&str>, Vec<&str>) = events.iter().partition(|event| event.starts_with("pre-"));
-        let before = before.first().map(|event| self.planned_hooks(event, &[])).unwrap_or_default();
+        let before = before.first().map_or_default(|event| self.planned_hooks(event, &[]));
         let after = (0..after.len()).map(|index| self.planned_hooks(after[index], &after[index + 1..])).collect();
         let voters = state(self.new).sets.into_iter().find(|set| matches!(set.role, SetRole::Voters { .. }));
         let database = voters.map(|set| (set, crate::connect::service(self.new).map(str::to_owned)));

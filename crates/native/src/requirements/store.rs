@@ -33,7 +33,7 @@ impl StoreSecret {
         let kind = options.iter().find(|(name, _)| name == "type")?.1;
         let backend = Backend::find(kind);
         let secrets: Vec<_> = backend.into_iter().flat_map(Backend::secrets).collect();
-        let missing = backend.map(|backend| backend.missing(is_set)).unwrap_or_default();
+        let missing = backend.map_or_default(|backend| backend.missing(is_set));
         let has_login = LOGINS.into_iter().any(is_set) || missing.iter().any(|option| secrets.contains(option));
         let login = USUAL.into_iter().find(|option| !has_login && secrets.contains(option));
         let id = (login == Some("secret_access_key") && !is_set("access_key_id")).then_some("access_key_id");

@@ -51,7 +51,7 @@ pub fn uploaders(objects: &[Manifest]) -> Vec<Uploader> {
 /// Returns the ConfigMaps of a StatefulSet that may say where it uploads to. Empty if it uploads nothing.
 pub fn upload_config_maps(set: &Manifest) -> Vec<&str> {
     let pod = set.pod_template().filter(|pod| file_of_flag(pod, UPLOAD_FLAG).is_some());
-    let needed = pod.map(needed_objects).unwrap_or_default().into_iter();
+    let needed = pod.map_or_default(needed_objects).into_iter();
     let scripts = set.as_set().template().scripts_volume().config_map_name();
     let is_config = |(kind, name): &(&str, &str)| *kind == "ConfigMap" && scripts != Some(name);
     needed.filter(is_config).map(|(_, name)| name).collect()

@@ -73,7 +73,7 @@ pub(super) fn load(request: &LoadRequest) -> Result<OwnChart, String> {
         schema: schema["properties"][CUSTOM].take(),
         values: defaults.into_values(),
         text: text.unwrap_or_default().to_owned(),
-        comments: text.map(key_comments).unwrap_or_default(),
+        comments: text.map_or_default(key_comments),
     };
     RENDERERS.with_borrow_mut(|all| all.insert(Some(loaded.id.clone()), Rc::new(renderer)));
     Ok(loaded)

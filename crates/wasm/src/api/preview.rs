@@ -147,7 +147,7 @@ impl Preview {
             values: if input::is_readable(merged) { merged.values().clone() } else { Value::Null },
             topology: rendered.topology.as_deref().map(Picture::of),
             summary: rendered.topology.as_deref().map(Summary::of),
-            features: rendered.topology.as_deref().map(features::describe).unwrap_or_default(),
+            features: rendered.topology.as_deref().map_or_default(features::describe),
             capacity: rendered.topology.as_deref().and_then(Capacity::of),
             files: rendered.documents.into_iter().map(File::from).collect(),
         })

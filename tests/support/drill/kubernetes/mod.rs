@@ -164,7 +164,7 @@ impl Kubernetes {
     /// Lists the namespace's objects of one kind.
     fn list(&self, kind: &str) -> Outcome<Vec<Value>> {
         let mut list = self.shared.api.get(&format!("/api/v1/namespaces/{}/{kind}", self.shared.kubectl.namespace))?;
-        Ok(list["items"].as_array_mut().map(std::mem::take).unwrap_or_default())
+        Ok(list["items"].as_array_mut().map_or_default(std::mem::take))
     }
 
     /// Returns the claims of the StatefulSet that are not being deleted, each with its ordinal.

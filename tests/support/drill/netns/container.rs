@@ -176,7 +176,7 @@ impl ContainerHandle {
             .stderr(log)
             .spawn()?;
         let status = wait(&mut child, timeout);
-        let text = fs::read(&output).map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).unwrap_or_default();
+        let text = fs::read(&output).map_or_default(|bytes| String::from_utf8_lossy(&bytes).into_owned());
         match status {
             Some(status) if status.success() => Ok(text),
             Some(status) => Err(Failure::new(format!("{status}: {}", text.trim()))),

@@ -20,9 +20,9 @@ use super::spec::{self, Probe, expand};
 /// The kubelet restarts a container at once the first time. It waits 10 s before the second restart, then twice as long each time,
 /// and at most 5 minutes.
 const MIN_BACK_OFF: Duration = Duration::from_secs(10);
-const MAX_BACK_OFF: Duration = Duration::from_secs(5 * 60);
+const MAX_BACK_OFF: Duration = Duration::from_mins(5);
 /// After a container has run for this long, its back-off starts from the beginning.
-const BACK_OFF_RESET: Duration = Duration::from_secs(10 * 60);
+const BACK_OFF_RESET: Duration = Duration::from_mins(10);
 
 /// Why a container ended.
 enum End {

@@ -124,7 +124,7 @@ fn repair(draft: &mut Draft<'_>, old: &Set, new: &Set) {
     // Without a partition, Kubernetes gives the old template to a pod that is deleted before its turn.
     let mut actions = Vec::from_iter(new.updates_all_pods().then(|| new.set_partition(0)));
     if gets_new_disks && broken.len() <= tolerated_losses(old.voting()) as usize {
-        let kept = draft.change_of(old).map(|change| kept_disks(change, old, new)).unwrap_or_default();
+        let kept = draft.change_of(old).map_or_default(|change| kept_disks(change, old, new));
         let differing = broken.iter().filter(|pod| kept.iter().all(|ordinal| old.pod(*ordinal) != **pod));
         let claims: Vec<_> = differing.map(|pod| old.claim_object(format!("{DATABASE}-{pod}"))).collect();
         actions.extend((!claims.is_empty()).then_some(Action::DeleteClaims { claims }));

@@ -153,7 +153,7 @@ fn replace_volumes<'a>(draft: &mut Draft<'a>, old: &'a Set, new: &Set, fields: &
     let has_database = old.is_rqlite() && fields.iter().all(|field| is_database_claim(field));
     let has_too_few_voters = new.voting() > 0 && tolerated_losses(new.voting()) == 0;
     let (changes, deletes_disks) = (changes.join(", "), has_database && !has_too_few_voters);
-    let except = draft.change_of(old).map(|change| kept_disks(change, old, new)).unwrap_or_default();
+    let except = draft.change_of(old).map_or_default(|change| kept_disks(change, old, new));
     let message = if deletes_disks {
         let kept: Vec<_> = except.iter().map(|ordinal| new.pod(*ordinal)).collect();
         let pods =

@@ -21,7 +21,7 @@ pub(super) fn names(objects: &[ObjectRef]) -> String {
             if object.is_kind("PersistentVolumeClaim") { "pvc".to_owned() } else { object.group_kind().resource() };
         quoted(&format!("{kind}/{}", object.name))
     };
-    objects.first().map(namespace_flag).unwrap_or_default() + &objects.iter().map(name).collect::<Vec<_>>().join(" ")
+    objects.first().map_or_default(namespace_flag) + &objects.iter().map(name).collect::<Vec<_>>().join(" ")
 }
 
 pub(super) fn merge_patch(patch: &Value) -> String {

@@ -191,7 +191,7 @@ impl Run<'_> {
                     self.revision.application.note_readiness(false);
                 }
                 self.unready = failure.workloads;
-                return Err(failure.error);
+                return Err(*failure.error);
             }
         }
         if lasting_workloads(&objects).into_iter().all(|workload| is_among(workload, workloads)) {

@@ -59,7 +59,7 @@ impl Cluster {
         let desired = self.stored_state(release, &history, number)?;
         let found = self.inventory(release, &applied_by(&history), &desired.objects).await?;
         let mut live = found.objects.clone();
-        let newest = applied_revisions(&history).next_back().map(Revision::objects).unwrap_or_default();
+        let newest = applied_revisions(&history).next_back().map_or_default(Revision::objects);
         self.hide_fields_of_others(&mut live, &newest, self.version().await?).await?;
         let is_applied = |it: &&Revision| it.will_resume() || !database_differs(&live, it);
         let database =

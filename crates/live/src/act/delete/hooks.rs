@@ -34,7 +34,7 @@ impl DeleteHooks {
             // The data may have changed since a deletion that was given up.
             revision.deletion.take_if(|progress| revision.number < last.number && progress.time < last.time);
         }
-        Self { manifests: revision.as_ref().map(Revision::hooks).unwrap_or_default(), revision }
+        Self { manifests: revision.as_ref().map_or_default(Revision::hooks), revision }
     }
 
     /// Returns the hooks that haven't succeeded yet, in their order and with their events.

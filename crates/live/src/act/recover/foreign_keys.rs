@@ -49,7 +49,7 @@ impl Release {
                 ));
             }
             Err(error) => {
-                self.options.warn(&format!("the foreign keys weren't checked: {}. Run {list}", error.reason()))
+                self.options.warn(&format!("the foreign keys weren't checked: {}. Run {list}", error.reason()));
             }
         }
     }

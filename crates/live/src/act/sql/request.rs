@@ -170,7 +170,7 @@ impl Request {
     /// Returns the result of each statement. `rows_error` says why the rows of a statement that has succeeded are missing.
     pub(super) fn results(&self, mut response: Value) -> Result<Vec<Value>> {
         let mut results = vec![json!({}); self.statements];
-        let answers = response.get_mut("results").and_then(Value::as_array_mut).map(std::mem::take).unwrap_or_default();
+        let answers = response.get_mut("results").and_then(Value::as_array_mut).map_or_default(std::mem::take);
         let is_whole = answers.len() == self.texts.len() || answers.last().is_some_and(|it| it["error"].is_string());
         match response["error"].as_str() {
             None if is_whole => {}

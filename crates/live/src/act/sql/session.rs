@@ -150,7 +150,7 @@ impl<E: SqlEndpoint> SqlSession<E> {
     pub(super) async fn query(&mut self, query: &str, level: &str) -> Result<Value> {
         match self.endpoint.post(&format!("{QUERY}?noparse&level={level}"), "query", &[query.to_owned()]).await {
             Err(error) if error.is_missing_permission() => Ok(Value::Null),
-            response => Ok(response?.pointer_mut("/results/0").map(Value::take).unwrap_or_default()),
+            response => Ok(response?.pointer_mut("/results/0").map_or_default(Value::take)),
         }
     }
 

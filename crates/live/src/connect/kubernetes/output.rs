@@ -82,7 +82,7 @@ mod tests {
         for length in [0, 5, data.len(), sent.len() - 1] {
             let mut input = Vec::new();
             assert!(!copy_without_marker(&sent.as_bytes()[..length], Vec::new(), &mut input).await.unwrap());
-            assert!(input.is_empty());
+            assert_eq!(input.len(), 0);
         }
     }
 }

@@ -20,6 +20,7 @@ use rustls_platform_verifier::Verifier;
 
 use super::Registries;
 use super::advice::{SERVER_IS_AUTHORITY, TlsAdvice};
+use crate::connect::crypto::crypto_provider;
 use crate::connect::dialer::dialer;
 use crate::connect::request_log::RequestLog;
 use crate::connect::{pem, proxy};
@@ -68,7 +69,7 @@ impl Http {
     ) -> Result<Self> {
         let ca_file = options.ca_file.as_deref();
         let authorities = ca_file.map(read_authorities).transpose()?.unwrap_or_default();
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(crypto_provider());
         let builder = ClientConfig::builder_with_provider(Arc::clone(&provider)).with_safe_default_protocol_versions();
         let builder = builder.map_err(|error| Error::cannot("use TLS", error))?;
         let builder = match Verifier::new_with_extra_roots(authorities, provider) {

@@ -184,7 +184,7 @@ impl<'a> Session<'a> {
         let token =
             self.authorization.iter().filter_map(|header| Some(header.to_str().ok()?.split_once(' ')?.1.to_owned()));
         let secrets: Vec<_> = self.login().into_iter().flat_map(Login::secrets).chain(token).collect();
-        let reason = reason::read(&answer.body, &secrets).map(|reason| format!(": {reason}")).unwrap_or_default();
+        let reason = reason::read(&answer.body, &secrets).map_or_default(|reason| format!(": {reason}"));
         let problem = format!("{} answers with {}{reason}", http::host(&answer.url), answer.status);
         if !matches!(answer.status, StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN) {
             return Err(Error::failed(problem));

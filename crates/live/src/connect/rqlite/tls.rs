@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::verify_server_cert_signed_by_trust_anchor;
-use rustls::crypto::{WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature};
+use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::{ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
@@ -13,6 +13,7 @@ use tokio::io::DuplexStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
+use crate::connect::crypto::crypto_provider;
 use crate::connect::pem;
 use crate::error::{Error, Result};
 
@@ -27,7 +28,7 @@ impl Tls {
         let chain = pem::certificates(certificate);
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(pem::certificates(ca));
-        let provider = Arc::new(ring::default_provider());
+        let provider = Arc::new(crypto_provider());
         let algorithms = provider.signature_verification_algorithms;
         let verifier = Arc::new(AnyName { roots, own: chain.first().cloned(), algorithms });
         let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();

@@ -235,7 +235,7 @@ impl Change {
             return live;
         }
         let working = last_working_database(&self.history).filter(|revision| revision.copied_from.is_none());
-        working.map(|revision| with_application_of(&revision.objects_and_hooks().0, &live)).unwrap_or_default()
+        working.map_or_default(|revision| with_application_of(&revision.objects_and_hooks().0, &live))
     }
 
     /// Returns the new revision, before its first step.

@@ -207,7 +207,6 @@ mod tests {
     use rqchart::internal::plan::plan_direct;
     use rqchart::values::{Layer, merge};
     use rqchart::{Target, render};
-    use rqchart_core::internal::plan::ObjectChangeExt as _;
     use rqchart_core::release::KubeVersion;
     use serde_json::json;
 

@@ -116,7 +116,7 @@ pub(crate) fn revision_after_revert(
     let application = ApplicationRecord {
         applied: Applied { revision: Some(number), checksum, due: record.applied.due.clone() },
         // The same command repeats none of these.
-        hooks: record.interrupted.as_ref().map(|_| record.hooks.clone()).unwrap_or_default(),
+        hooks: record.interrupted.as_ref().map_or_default(|_| record.hooks.clone()),
         interrupted: record.interrupted.clone(),
         versions: record.versions.clone(),
         kept_sizes: desired.kept_sizes_of_application(),

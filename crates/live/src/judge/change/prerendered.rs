@@ -46,7 +46,7 @@ impl Desired {
         let installs = |hook: &Manifest| ["pre-install", "post-install"].iter().any(|it| Hook(hook).has_event(it));
         // Tests often have random names, and only Helm runs them.
         self.hooks.retain(|hook| !is_idle(hook) || installs(hook));
-        let stored = applied_application(history).map(Revision::hooks).unwrap_or_default();
+        let stored = applied_application(history).map_or_default(Revision::hooks);
         for hook in self.hooks.iter_mut().filter(|hook| is_idle(hook)) {
             if let Some(old) = stored.iter().find(|old| is_same(old, hook) && has_regenerated_value(old, hook)) {
                 hook.object.clone_from(&old.object);

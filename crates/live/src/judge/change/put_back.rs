@@ -19,7 +19,7 @@ use crate::observe::release_objects::{has_same_spec_and_data, needed_by, was_app
 use crate::observe::revision::{Revision, last_working_database};
 
 pub(super) fn only_puts_back(plan: &Plan, found: &Inventory, history: &[Revision], new: &[Manifest]) -> bool {
-    let earlier = last_working_database(history).map(Revision::objects).unwrap_or_default();
+    let earlier = last_working_database(history).map_or_default(Revision::objects);
     let needed = needed_by(&found.objects.iter().filter(|it| runs_rqlite(it)).cloned().collect::<Vec<_>>());
     let manifest_of = |change: &ObjectChange| new.iter().find(|it| it.is_changed_by(change));
     let is_put_back = |change: &&ObjectChange| {

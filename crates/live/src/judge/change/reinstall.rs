@@ -117,7 +117,6 @@ pub(crate) fn explain_start(seen: &Observation, is_first: bool) -> Result<Option
 
 #[cfg(test)]
 mod tests {
-    use rqchart_core::internal::plan::ObjectChangeExt as _;
     use serde_json::{Value, json};
 
     use super::*;

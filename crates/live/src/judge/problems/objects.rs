@@ -180,7 +180,7 @@ impl Judge<'_> {
         }
         let required =
             requirements_of(&self.sets).into_iter().find(|it| it.kind == object.kind && it.name == object.name);
-        let keys = required.map(|it| it.keys).unwrap_or_default();
+        let keys = required.map_or_default(|it| it.keys);
         if keys.iter().any(|key| key == "users.json") {
             let create = commands.kubectl("create -f -");
             return format!(

@@ -54,7 +54,7 @@ pub(crate) fn plan_move(seen: &Observation, name: &str) -> Result<Move> {
 /// `diagnosis` must be there if the disk is replaced.
 pub(crate) fn propose_move(seen: &Observation, plan: Move, diagnosis: Option<&Diagnosis<'_>>) -> Result<Recovery> {
     let name = &plan.pod;
-    let from = plan.from.as_ref().map(|it| format!(" from {it}")).unwrap_or_default();
+    let from = plan.from.as_ref().map_or_default(|it| format!(" from {it}"));
     let mut summary = format!("{name} moves{from} to another node.");
     let risk = if placement::voters(seen).1 == 0 {
         "Writes stop until it runs again."

@@ -16,6 +16,7 @@ use x509_cert::ext::pkix::{AuthorityKeyIdentifier, ExtendedKeyUsage, SubjectAltN
 use x509_cert::spki::AlgorithmIdentifierOwned;
 use x509_cert::time::Time;
 
+use crate::connect::crypto::crypto_provider;
 use crate::connect::pem;
 
 pub(crate) const SERVER_AUTH: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.3.6.1.5.5.7.3.1");
@@ -145,7 +146,7 @@ impl X509 {
         };
         let key = ca.parsed.tbs_certificate().subject_public_key_info();
         let (signature_kind, key_kind) = (content(self.parsed.signature_algorithm())?, content(&key.algorithm)?);
-        let algorithm = ring::default_provider()
+        let algorithm = crypto_provider()
             .signature_verification_algorithms
             .all
             .iter()

@@ -114,7 +114,7 @@ fn load(stored: StoredRevision) -> Revision {
         objects: stored.objects,
         hooks: stored.hooks,
         inert_hooks: Vec::new(),
-        application: stored.application.map(ApplicationRecord::load).unwrap_or_default(),
+        application: stored.application.map_or_default(ApplicationRecord::load),
         deletion: stored.deletion.map(|it| DeletionProgress { time: it.time, done: it.done }),
         chart: RevisionChart::new(Storable::load(stored.chart)),
         journal: stored.journal.map(load_journal),

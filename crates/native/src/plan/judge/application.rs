@@ -83,7 +83,7 @@ impl<'a, 'c> Application<'a, 'c> {
             return None;
         }
         let before = claims(old);
-        let after = new.map(claims).unwrap_or_default();
+        let after = new.map_or_default(claims);
         let gets_others = !after.is_subset(&before);
         let is_left = |claim: &String| gets_others || !self.mounted.contains(&(namespace, claim.clone()));
         let left: Vec<_> = before.difference(&after).filter(|claim| is_left(claim)).cloned().collect();

@@ -118,7 +118,7 @@ struct Releases<'a> {
 
 impl<'a> Releases<'a> {
     fn find(&mut self, object: &'a Manifest) -> &mut ReleaseChange<'a> {
-        let name = self.names.as_ref().map(|names| names.release(object)).unwrap_or_default();
+        let name = self.names.as_ref().map_or_default(|names| names.release(object));
         let at = *self.positions.entry(name.clone()).or_insert_with(|| {
             self.list.push(ReleaseChange { name, ..ReleaseChange::default() });
             self.list.len() - 1

@@ -28,7 +28,7 @@ pub(crate) fn read_users(secret: &Manifest) -> Option<Users> {
 }
 
 pub(crate) fn anonymous_permissions(users: &Users) -> BTreeSet<String> {
-    users.get(ANONYMOUS).map(|(_, permissions)| permissions.clone()).unwrap_or_default()
+    users.get(ANONYMOUS).map_or_default(|(_, permissions)| permissions.clone())
 }
 
 /// Whether clients can read or change the data without a password.

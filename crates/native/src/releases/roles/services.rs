@@ -31,7 +31,7 @@ pub(super) fn find<'a>(
     let mut candidates = BTreeMap::<_, Vec<_>>::new();
     for service in objects.iter().filter(|object| object.is_kind("Service")) {
         let selector = entries(&service.spec()["selector"]);
-        let selected = sets.get(&namespace_of(service)).map(|sets| selected_sets(sets, selector)).unwrap_or_default();
+        let selected = sets.get(&namespace_of(service)).map_or_default(|sets| selected_sets(sets, selector));
         let leads_to_pods = !selected.is_empty() || is_built_in_selector(service, selector);
         if leads_to_pods && service.has_database_labels() && known_role(service).is_none() {
             found.push((service, ObjectRole::OtherService));

@@ -63,7 +63,7 @@ fn read(tree: &Tree<'_>, entry: &Entry, path: &str) -> KeyComments {
         start: line.start,
         line: 0,
         above,
-        beside: tree.comment(line).map(rest_of_line).unwrap_or_default(),
+        beside: tree.comment(line).map_or_default(rest_of_line),
     }
 }
 

@@ -200,9 +200,7 @@ fn locations_of_values_and_keys() {
     ];
     for (pointer, value, key) in cases {
         let brief = |location: Option<rqchart_core::diagnostic::Location>| {
-            location
-                .map(|location| format!("{}:{} {}", location.line, location.column, location.length))
-                .unwrap_or_default()
+            location.map_or_default(|location| format!("{}:{} {}", location.line, location.column, location.length))
         };
         assert_eq!((&*brief(merged.locate(pointer)), &*brief(merged.locate_key(pointer))), (value, key), "{pointer}");
     }

@@ -156,7 +156,7 @@ impl Run<'_> {
             current.patch(&patch).await?;
         }
         let old_pods = live.as_ref().and_then(Manifest::pod_template).cloned();
-        let removed = live.as_ref().map(|live| lingering_fields::find(live, object)).unwrap_or_default();
+        let removed = live.as_ref().map_or_default(|live| lingering_fields::find(live, object));
         let applied = guard.apply_over(live, &objects, MANAGER, &removed.clear_aliases(sent)).await?;
         if let Some(warning) = removed.check(&objects, &applied.object, sent).boxed().await? {
             self.cluster.options.warn(&warning);

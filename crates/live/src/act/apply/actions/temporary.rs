@@ -24,7 +24,7 @@ impl Run<'_> {
             return Ok(());
         };
         if failure.error.is_transport_error() {
-            return Err(failure.error);
+            return Err(*failure.error);
         }
         self.unready = vec![deployment.clone()];
         self.delete(slice::from_ref(temporary)).await?;

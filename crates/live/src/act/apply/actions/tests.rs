@@ -44,7 +44,7 @@ async fn each_action_and_condition_is_run_and_has_its_rbac_permissions() {
     let mut is_run = async |action: &Value| {
         let action = Action::load(serde_json::from_value(action.clone()).unwrap());
         assert!(action_permissions(&action, &[]).is_some(), "the RBAC permissions of {action:?} are unknown");
-        let error = Box::pin(run.act(&action, "")).await.err().map(|error| error.to_string()).unwrap_or_default();
+        let error = Box::pin(run.act(&action, "")).await.err().map_or_default(|error| error.to_string());
         !error.starts_with(UNKNOWN_ACTION) && !error.starts_with(UNKNOWN_CONDITION)
     };
     let mut actions = variants(&schemars::schema_for!(Action));

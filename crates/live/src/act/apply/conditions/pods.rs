@@ -73,7 +73,7 @@ impl Run<'_> {
                 if self.init_sql_failure(name).await.is_some() || self.install_is_stuck(name).await {
                     return Ok(Break(Err(error)));
                 }
-                let set = self.cluster.api.get::<StatefulSet>(name).await?.map(|set| set.object).unwrap_or_default();
+                let set = self.cluster.api.get::<StatefulSet>(name).await?.map_or_default(|set| set.object);
                 let stage =
                     ["observedGeneration", "replicas", "updatedReplicas"].map(|key| set["status"][key].as_u64());
                 if stages.contains(&stage) { Err(error) } else { Ok(Continue(stage)) }

@@ -63,7 +63,7 @@ impl<'a> Attempt<'a> {
         if self.journal.previous.is_empty() || has_never_worked {
             return None;
         }
-        let before = self.earlier.last().map(|last| last.application.applied.clone()).unwrap_or_default();
+        let before = self.earlier.last().map_or_default(|last| last.application.applied.clone());
         let record = &self.revision.application;
         // A newer rqchart renders other scripts, so it continues an interrupted run in a revision of its own.
         let is_changed = before.checksum != record.wanted_checksum() || record.continues.is_some();

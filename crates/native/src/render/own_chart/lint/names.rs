@@ -48,7 +48,7 @@ struct Declared(Vec<String>);
 
 impl Declared {
     fn new(job: Job<'_>, schema: Option<&CustomSchema>) -> Self {
-        let mut paths = schema.map(CustomSchema::paths).unwrap_or_default();
+        let mut paths = schema.map_or_default(CustomSchema::paths);
         custom::visit(&job.values[CUSTOM], &mut |pointer, value| {
             paths.extend(value.is_null().then(|| pointer[1..].replace('/', ".")));
         });

@@ -150,7 +150,7 @@ impl<'a> Known<'a> {
 
     /// Returns the keys that the schema or the values have below a JSON pointer, and whether the schema refuses all others.
     fn keys(&self, parent: &str) -> (Vec<&'a str>, bool) {
-        let (mut keys, is_closed) = self.schema.map(|schema| schema.keys(parent)).unwrap_or_default();
+        let (mut keys, is_closed) = self.schema.map_or_default(|schema| schema.keys(parent));
         let mappings = self.values.iter().filter_map(|values| values.pointer(parent)?.as_object());
         keys.extend(mappings.flat_map(|mapping| mapping.keys().map(String::as_str)));
         keys.sort_unstable();
