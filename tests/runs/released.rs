@@ -220,6 +220,22 @@ fn a_released_revision_keeps_its_clients_until_somebody_agrees() {
     }
 }
 
+/// kubectl leaves no revision, so the values come from the objects.
+#[test]
+fn a_released_release_without_a_revision_gets_the_current_probes_and_defaults() {
+    let (folder, (_, recording)) = (folder(&[]), RECORDED.last().unwrap());
+    let server = installed(recording);
+    block_on(async {
+        let person = Person::new(&server, &folder, |_| {});
+        server.delete("secrets/rqchart.rqdb.v1");
+        let values = Box::pin(person.cluster.current_values("rqdb")).await.unwrap().values;
+        assert!(!values.to_string().contains("Probe"), "{values}");
+        Box::pin(reuse_values(&person, "paused=false")).await;
+    });
+    let set = server.get("statefulsets", "rqdb").unwrap()["spec"].to_string();
+    assert!(["-auto-optimize-int=0s", "RQCHART_THREAD_STACKS", "linger"].iter().all(|it| set.contains(it)), "{set}");
+}
+
 /// A new default or script must not turn a repair into a change that needs a healthy cluster.
 #[test]
 fn a_released_release_is_repaired_during_an_outage() {

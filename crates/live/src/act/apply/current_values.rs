@@ -8,7 +8,7 @@ use rqchart::internal::import::manifests::convert;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::ownership::Standing;
 use rqchart::internal::parts::ObjectRole;
-use rqchart::internal::plan::{plan_direct, state};
+use rqchart::internal::plan::{as_applied, plan_direct, state};
 use rqchart::internal::yaml_document;
 use rqchart::{Application, Chart, Manifest, Target, render};
 use rqchart_core::internal::diagnostic::is_within;
@@ -22,6 +22,7 @@ use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::of_kind;
 use crate::error::{Error, Result};
 use crate::judge::change::differences::is_harmless_drift;
+use crate::judge::change::older_pods::keep_older_pods;
 use crate::judge::damage::{is_vital, lost_keys};
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::observation::replicas_before_restore;
@@ -191,8 +192,12 @@ fn choose(
         .notes
         .iter()
         .fold("the objects in the cluster".to_owned(), |text, note| format!("{}. {note}", text.trim_end_matches('.')));
+    // No values undo the newer defaults of rqchart.
+    let mut objects = rendered.objects();
+    let present = as_applied(live, &objects);
+    keep_older_pods(&mut objects, &imported.values, &present);
     let current = CurrentValues { values: imported.values, origin, stored_chart: None, prerendered: Vec::new() };
-    changes(&rendered.objects()).iter().find_map(difference).map_or(Ok(current), Err)
+    changes(&objects).iter().find_map(difference).map_or(Ok(current), Err)
 }
 
 /// Returns the newest revision that was applied, if it has a chart of its own.

@@ -23,18 +23,23 @@ impl Change {
         let mut desired = self.desired.clone();
         let mut present = as_applied(&self.found.objects, &desired.objects);
         // A StatefulSet may have been deleted.
-        present.extend(last_working_database(&self.history).map(Revision::objects).unwrap_or_default());
-        let asks_for_stacks = items(&desired.values["extraEnv"]).any(|variable| variable["name"] == LARGE_STACKS.0);
-        let mut is_older = false;
-        for set in desired.objects.iter_mut().filter(|object| runs_rqlite(object)) {
-            let Some(old) = present.iter().find(|it| is_same(it, set)).map(|it| it.as_set().rqlite_container()) else {
-                continue;
-            };
-            let older = older_container(set.as_set().rqlite_container(), old, asks_for_stacks);
-            is_older |= older.map(|container| replace_container(set, container)).is_some();
-        }
-        is_older.then_some(desired)
+        present.extend(last_working_database(&self.history).map_or_default(Revision::objects));
+        keep_older_pods(&mut desired.objects, &desired.values, &present).then_some(desired)
     }
+}
+
+/// Gives the objects of some values the probes and defaults that the `present` ones have from an older rqchart. Returns whether any has.
+pub(crate) fn keep_older_pods(objects: &mut [Manifest], values: &Value, present: &[Manifest]) -> bool {
+    let asks_for_stacks = items(&values["extraEnv"]).any(|variable| variable["name"] == LARGE_STACKS.0);
+    let mut is_older = false;
+    for set in objects.iter_mut().filter(|object| runs_rqlite(object)) {
+        let Some(old) = present.iter().find(|it| is_same(it, set)).map(|it| it.as_set().rqlite_container()) else {
+            continue;
+        };
+        let older = older_container(set.as_set().rqlite_container(), old, asks_for_stacks);
+        is_older |= older.map(|container| replace_container(set, container)).is_some();
+    }
+    is_older
 }
 
 /// Returns `None` unless `old` lacks a default of `new`.
@@ -50,8 +55,11 @@ fn older_container(new: ContainerView<'_>, old: ContainerView<'_>, asks_for_stac
         return None;
     }
     for probe in ["startupProbe", "livenessProbe", "readinessProbe"] {
-        if ProbeView(&container[probe]).runs_long() && old.json()[probe].is_object() {
-            container[probe] = old.json()[probe].clone();
+        let (new, old) = (ProbeView(&new.json()[probe]), ProbeView(&old.json()[probe]));
+        // With a startup probe of the values, the readiness probe waits for the log.
+        let replaces_request = new.command().last() == Some(&"synced") && old.path_at("http").is_some();
+        if new.runs_long() && old.0.is_object() || replaces_request {
+            container[probe] = old.0.clone();
         }
     }
     Some(container)

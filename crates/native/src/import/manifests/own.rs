@@ -1,6 +1,7 @@
 //! Derives the values of a release that this chart has rendered.
 
 use rqchart_core::diagnostic::Findings;
+use rqchart_core::internal::LARGE_STACKS;
 use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::internal::topology::{AUTO_OPTIMIZE, flag_name};
 use rqchart_core::plan::{Fate, ObjectChange};
@@ -190,8 +191,13 @@ fn add_extras(draft: &mut Draft, source: Source<'_>, base: &[Manifest], with_obj
     ] {
         let [actual, own] =
             [source, rendered].map(|it| if is_of_pod { it.pod().spec() } else { it.container().json() });
-        let extra = items(&actual[field]).filter(|entry| items(&own[field]).all(|known| known[key] != entry[key]));
-        draft.set(setting, extra.cloned().collect::<Value>());
+        let is_extra = |(index, entry): &(usize, &Value)| {
+            // `extraEnv` can replace this variable. Then it has another place or another value.
+            let replaces_default = entry[key] == LARGE_STACKS.0 && own[field][*index] != **entry;
+            replaces_default || items(&own[field]).all(|known| known[key] != entry[key])
+        };
+        let extra = items(&actual[field]).enumerate().filter(is_extra).map(|(_, entry)| entry.clone());
+        draft.set(setting, extra.collect::<Value>());
     }
     let is_extra = |object: &&Manifest| {
         let has_secrets =

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::draft::{Draft, Source, except, without};
 use crate::Manifest;
-use crate::objects::views::{ObjectExt as _, StatefulSetView, items, list};
+use crate::objects::views::{ObjectExt as _, ProbeView, StatefulSetView, items, list};
 
 const SCHEDULING: &str = "nodeSelector tolerations priorityClassName topologySpreadConstraints";
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
@@ -143,8 +143,22 @@ pub(super) fn read_probe(draft: &mut Draft, source: Source<'_>, base: &[Manifest
     if source.container().json()[name].is_null() {
         return draft.put(name, Value::Null);
     }
+    let has_older_scripts =
+        source.find("ConfigMap", "-scripts").is_some_and(|scripts| scripts.object["data"]["linger.sh"].is_null());
+    // As settings, the handler and the timeout of an older rqchart would stay for ever.
+    let is_older_default = |sets: [&Manifest; 2]| {
+        let [actual, base] = sets.map(|set| ProbeView(&set.as_set().rqlite_container().json()[name]));
+        let has_usual_timeout = |needed| (Some(needed)..=base.timeout_seconds()).contains(&actual.timeout_seconds());
+        has_older_scripts
+            && actual.handler() != base.handler()
+            && actual.needed_timeout(name).is_some_and(has_usual_timeout)
+    };
     for key in ["handler", "initialDelaySeconds", "periodSeconds", "timeoutSeconds", "failureThreshold"] {
-        if pairs.iter().any(|(actual, base)| part(actual, name, key) != part(base, name, key)) {
+        let is_chosen = |&(actual, base): &(&Manifest, &Manifest)| {
+            let is_older = matches!(key, "handler" | "timeoutSeconds") && is_older_default([actual, base]);
+            part(actual, name, key) != part(base, name, key) && !is_older
+        };
+        if pairs.iter().any(is_chosen) {
             draft.set(&format!("{name}.{key}"), part(source.voters, name, key));
         }
     }

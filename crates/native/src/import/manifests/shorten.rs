@@ -31,7 +31,7 @@ pub(super) fn shorten(draft: &mut Draft, in_lists: bool, is_same: impl Fn(&Draft
             *draft = shorter;
         } else if !OPAQUE.iter().any(|opaque| path.ends_with(opaque)) {
             let value = draft.0.pointer(&path).filter(|value| in_lists || !value.is_array() || is_set(&path));
-            open.extend(value.map(|value| children(value, &path)).unwrap_or_default());
+            open.extend(value.map_or_default(|value| children(value, &path)));
         }
     }
     // In the order of the chart's values.yaml.

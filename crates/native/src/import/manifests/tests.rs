@@ -18,6 +18,8 @@ fn values_come_back_as_they_were_written() {
         "{}",
         "{replicas: 5, resources: {limits: {memory: null}}, antiAffinity: {host: hard}, livenessProbe: null}",
         "{rqlite: {foreignKeys: true, database: {allowAutoVacuum: true}, raft: {snapshotWalSize: 8Mi}}, extraArgs: [-auto-vacuum-int=1h]}",
+        "{extraEnv: [{name: RQCHART_THREAD_STACKS, value: small}]}",
+        "{extraEnv: [{name: MINE, value: a}, {name: RQCHART_THREAD_STACKS, value: large}]}",
         "{readers: {replicas: 2, storage: {size: 1Gi}}, tls: {node: {issuer: {name: ca, extraDnsNames: [a.example]}}}}",
         "{backup: {automatic: {s3: {bucket: shop, path: a.gz, region: eu, credentialsSecret: {name: keys}}}}}",
     ] {

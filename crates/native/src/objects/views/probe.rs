@@ -1,5 +1,6 @@
 //! The probes of a container.
 
+use rqchart_core::internal::needed_timeout;
 use serde_json::Value;
 
 use super::list;
@@ -20,6 +21,11 @@ impl<'a> ProbeView<'a> {
     /// Returns the path that it requests from a named port.
     pub fn path_at(self, port: &str) -> Option<&'a str> {
         self.0["httpGet"]["path"].as_str().filter(|_| self.0["httpGet"]["port"] == port)
+    }
+
+    /// Returns the shortest timeout that its handler needs in the probe with this name. `None` unless the handler is the chart's.
+    pub fn needed_timeout(self, name: &str) -> Option<i64> {
+        needed_timeout(name, self.path_at("http").unwrap_or(&self.command().join(" ")))
     }
 
     pub fn timeout_seconds(self) -> Option<i64> {

@@ -1,6 +1,5 @@
 //! Judges fields of pods and their containers.
 
-use rqchart_core::internal::needed_timeout;
 use rqchart_core::internal::plan::Hazard;
 use rqchart_core::internal::topology::{HTTP_PORT, RAFT_PORT};
 use rqchart_core::plan::ConsequenceKind::{
@@ -76,15 +75,13 @@ pub(super) fn user(field: &Field<'_>) -> Effect {
 /// Users, TLS, the formation and the version of the chart decide which of the chart's handlers a probe has, and how long it may take.
 pub(super) fn chart_probe(field: &Field<'_>) -> Effect {
     let [old, new] = field.values().map(ProbeView);
-    let needed =
-        |probe: ProbeView<'_>| needed_timeout(field.key, probe.path_at("http").unwrap_or(&probe.command().join(" ")));
-    let Some(new_needs) = needed(new) else { return Effect::Parts };
+    let Some(new_needs) = new.needed_timeout(field.key) else { return Effect::Parts };
     let only_waits_longer = old.handler() == new.handler() && new.timeout_seconds() >= old.timeout_seconds();
     if only_waits_longer || old.pace() != new.pace() || new.timeout_seconds() < Some(new_needs) {
         return Effect::Parts;
     }
     // Whether a script lingers or waits for the log depends on no other part of the release.
-    if needed(old).is_some() && new.runs_long() || old.runs_long() && !new.command().is_empty() {
+    if old.needed_timeout(field.key).is_some() && new.runs_long() || old.runs_long() && !new.command().is_empty() {
         return Effect::Harmless;
     }
     rule![AuthChange, UsersRemoved, ClientTlsChange, ImmutableField]
