@@ -160,10 +160,13 @@ rqlite:
   database:
     # How many reads a node serves at once. 0 means no limit, null means 256.
     maxReadOnlyConnections: null
-    # How often each node returns unused space to the disk (VACUUM). It renumbers rowids, so only a release with a
-    # single pod may set it. Writes wait meanwhile, and the disk needs room for two more copies of the database. null or
-    # 0s means never.
+    # How often each node returns unused space to the disk (VACUUM). It can renumber rowids, so several pods need
+    # allowAutoVacuum. Writes wait meanwhile, and the disk needs room for two more copies of the database. null or 0s
+    # means never.
     autoVacuumInterval: null
+    # Accepts autoVacuumInterval with several pods. That is safe only if each table has an INTEGER PRIMARY KEY, or is
+    # WITHOUT ROWID.
+    allowAutoVacuum: false
     # How often each node updates SQLite's statistics for queries (PRAGMA optimize). Nodes do that at different times,
     # so a write without ORDER BY can give them different rows. null or 0s means never.
     autoOptimizeInterval: null

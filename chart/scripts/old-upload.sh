@@ -151,5 +151,6 @@ keep_old_upload() {
   overwrites_upload && [ -z "$old_upload" ] || return 0
   try_to_keep "$upload_note" "$@" & # in the background, so that SIGTERM needn't wait for it
   wait "$!" && read -r old_upload <"$upload_note" || old_upload=held
-  [ "$old_upload" != kept ] || echo 'start.sh: warning: this cluster did not start from that upload. rqchart status says how to load it'
+  [ "$old_upload" != kept ] || echo "start.sh: warning: $(upload_name) may have rows that this cluster lacks, and was kept as" \
+    "$(upload_name)$(tail -n 1 "$upload_note"). rqchart status says how to load it"
 }

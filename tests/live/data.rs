@@ -7,7 +7,6 @@ use rqchart_tests::drill::Outcome;
 use rqchart_tests::manual::documented;
 
 use crate::release::{Release, setting};
-use crate::stores::serve_s3;
 
 pub fn back_up_and_restore(release: &Release) -> Outcome {
     release.execute("CREATE TABLE \"a\"\"; \u{1b}[2J\n--\" (a)")?;
@@ -107,7 +106,6 @@ pub fn scheduled_copies(release: &Release) -> Outcome {
 
 /// The same with a bucket, which rclone serves in a pod.
 pub fn copies_in_a_bucket(release: &Release) -> Outcome {
-    serve_s3(release)?;
     scheduled_copies(release)?;
     // The log of a job that fails shows while Kubernetes tries again.
     release.ok(r#"kubectl patch secret keys -p '{"stringData": {"secret-access-key": "other-secret"}}'"#)?;

@@ -151,7 +151,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("app-permission", "{replicas: 1}", application::without_permission)),
     ("secured", ("app-long-read", strain::WITH_BACKUPS, strain::long_read)),
     ("secured", ("app-transaction", ON_A_VOLUME, strain::open_transaction)),
-    ("open", ("app-transaction-s3", BUCKET, strain::open_transaction_with_a_store)),
+    ("open", ("app-transaction-s3", BUCKET, strain::open_transaction)),
     ("open", ("app-recover", "{}", |it| strain::recovery_in_a_transaction(it, false))),
     ("open", ("app-recover-restarted", "{}", |it| strain::recovery_in_a_transaction(it, true))),
     ("secured", ("app-endless", strain::LIMITED, strain::endless_write)),
@@ -356,7 +356,9 @@ fn main() -> ExitCode {
             move || {
                 let release =
                     Release::new(&format!("live-{access}-{name}"), &version::with_image(values), access == "secured")?;
-                release.install().and_then(|()| test(&release)).map_err(|failure| {
+                // Without the Secret of its store, a release isn't healthy.
+                let store = if values == BUCKET { stores::serve_s3(&release).map(drop) } else { Ok(()) };
+                store.and_then(|()| release.install()).and_then(|()| test(&release)).map_err(|failure| {
                     let message = format!("{failure}\n{}", release.run(REPORT).1);
                     eprintln!("{access}::{name}: {message}"); // at once, because a run takes long
                     message.into()

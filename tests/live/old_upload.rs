@@ -128,7 +128,7 @@ fn on_each_disk(release: &Release, command: &str) -> Outcome {
         let spec = json!({
             "restartPolicy": "Never", "containers": [container],
             "volumes": [{ "name": "disk", "persistentVolumeClaim": { "claimName": format!("data-rqdb-{ordinal}") } }],
-            "securityContext": { "runAsNonRoot": true, "runAsUser": 1000, "seccompProfile": { "type": "RuntimeDefault" } },
+            "securityContext": { "runAsNonRoot": true, "runAsUser": 10050, "runAsGroup": 10050, "seccompProfile": { "type": "RuntimeDefault" } },
         });
         release.namespace.send(
             "create",
@@ -153,6 +153,8 @@ pub fn after_older_disks(release: &Release) -> Outcome {
     expect_upload(&store, "db.sqlite.gz", 10)?;
     require(kept_objects(&store)? == 0, || "a rolling restart has kept an upload".to_owned())?;
     on_each_disk(release, "cp -a data monday")?;
+    // rqlited skips its first upload if the object has its log index, so the two histories need different lengths.
+    (0..10).try_for_each(|_| release.execute("UPDATE t SET content = content + 1"))?;
     release.execute("INSERT INTO t SELECT id + 10, 0 FROM t")?;
     expect_upload(&store, "db.sqlite.gz", 20)?;
 

@@ -93,11 +93,6 @@ pub fn open_transaction(release: &Release) -> Outcome {
     Ok(())
 }
 
-pub fn open_transaction_with_a_store(release: &Release) -> Outcome {
-    crate::stores::serve_s3(release)?;
-    open_transaction(release)
-}
-
 /// A survivor that has restarted doesn't show its transaction, and has the last committed row only in its log.
 pub fn recovery_in_a_transaction(release: &Release, restarts: bool) -> Outcome {
     release.ok("rqchart status --rows")?; // each node takes a snapshot

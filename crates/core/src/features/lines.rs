@@ -122,9 +122,7 @@ pub(super) fn uploads(topology: &Topology) -> Statement {
     if is_risk || has_history {
         return Statement { text, is_risk };
     }
-    risk(format!(
-        "{text} That is a mirror, not a history: a mistaken DELETE or older volumes overwrite the only backup."
-    ))
+    risk(format!("{text} That is a mirror, not a history: a mistaken DELETE overwrites the only backup."))
 }
 
 pub(super) fn scheduled(topology: &Topology) -> Statement {
