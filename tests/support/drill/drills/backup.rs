@@ -101,37 +101,35 @@ pub(super) fn begins_with_a_backup(stage: &mut Stage) -> Outcome {
     stage.finish(3)
 }
 
-/// Runs the commands with which `rqchart plan` moves the rows to a release with another name: it backs them up, and loads the backup.
-///
-/// The steps must refuse a backup that is too large for the Raft log.
+/// Runs the commands with which `rqchart plan` takes a backup as a precaution, in each pod.
 pub(super) fn steps_of_a_plan(stage: &mut Stage) -> Outcome {
     stage.load.pause(true);
     stage.write_for(Duration::from_secs(2));
-    let old = json!({ "apiVersion": "v1", "kind": "List", "items": manifests(&stage.case)? }).to_string();
-    let read =
-        |text: &str| objects::parse_text("the manifests", text).map_err(|findings| Failure::new(&findings[0].message));
-    let plan = plan::plan(&read(&old)?, &read(&old.replace("rqdb", "other"))?, &Sources::default());
+    let old = manifests(&stage.case)?;
+    let mut new = old.clone();
+    for set in new.iter_mut().filter(|object| object["kind"] == "StatefulSet") {
+        set["spec"]["template"]["spec"]["priorityClassName"] = "other".into();
+    }
+    let read = |items| {
+        let text = json!({ "apiVersion": "v1", "kind": "List", "items": items }).to_string();
+        objects::parse_text("the manifests", &text).map_err(|findings| Failure::new(&findings[0].message))
+    };
+    let plan = plan::plan(&read(old)?, &read(new)?, &Sources::default());
     let command = |marker: &str| {
         let found = plan.steps.iter().flat_map(|step| &step.commands).find(|line| line.contains(marker));
         found.ok_or_else(|| Failure::new(format!("no command has {marker} in {plan:#?}")))
     };
-    let (count, back_up, load) = (command(" >rqdb.sqlite.rows")?, command(" >rqdb.sqlite.part")?, command(".restore")?);
-    let fits = command(r#"<rqdb.sqlite)" -le "#)?;
-    let limit: u64 = fits
-        .split(' ')
-        .find_map(|word| word.parse().ok())
-        .ok_or_else(|| Failure::new(format!("{fits} has no limit")))?;
-    let expected = if u64::from(bulk::megabytes()) * 1_024_000 > limit { "too large" } else { "restored successfully" };
+    let (count, back_up) = (command(" >rqdb.sqlite.rows")?, command(" >rqdb.sqlite.part")?);
     // All of it runs in the pod, without the parts that need sqlite3.
     let kubectl = r#"kubectl() { while [ "$1" != -- ]; do shift; done; shift; "$@"; }"#;
     let script = format!(
-        "{kubectl}; cd /tmp; rm -f rqdb.sqlite; RQLITE_LOGIN={}; {count} && {back_up} && mv rqdb.sqlite.part rqdb.sqlite && \
-         if {fits}; then {load}; else echo too large; fi && rm rqdb.sqlite",
+        "{kubectl}; cd /tmp; rm -f rqdb.sqlite.*; RQLITE_LOGIN={}; {count} && {back_up} && cat rqdb.sqlite.rows && \
+         head -c 15 rqdb.sqlite.part && rm rqdb.sqlite.*",
         Credentials::user()
     );
     for pod in stage.cluster.pods() {
         let output = stage.cluster.exec(pod.ordinal, &["sh", "-c", &script])?;
-        if !output.contains(expected) {
+        if !(output.contains("rows:") && output.contains("SQLite format 3")) {
             return Err(Failure::new(format!("{script} prints {output}")));
         }
     }
