@@ -36,7 +36,7 @@ pub(crate) fn settings() -> Vec<Setting> {
         for (name, field) in schema["properties"].as_object().into_iter().flatten() {
             let target = resolve(field, root);
             let pointer = format!("{at}/{name}");
-            if name == "allowAnyScraper" {
+            if ["allowAnyScraper", "allowAutoVacuum"].contains(&name.as_str()) {
                 continue; // it only accepts a risk, and changes no manifest
             }
             if target["properties"].is_object() {

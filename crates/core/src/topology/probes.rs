@@ -158,10 +158,11 @@ impl Probes {
         let timeout = ((3 + values.max_voters.get()) * patience + 2).max(MIN_SCRIPT_TIMEOUT);
         // An HTTP request by the kubelet costs no process in the pod. But it doesn't tell whether the log is applied, so the
         // startup probe must wait for that, without a limit from the values.
+        let has_own_readiness = values.readiness_probe.as_ref().is_none_or(|probe| probe.handler.is_some());
         let kubelet_checks_readiness = values.formation == Formation::Parallel
             && access.lets_kubelet_ask()
             && values.startup_probe == Some(settings::Probe::default())
-            && values.readiness_probe.as_ref().is_some_and(|probe| probe.handler.is_none());
+            && !has_own_readiness;
         let (handler, startup_timeout) = if kubelet_checks_readiness {
             (script("ready.sh", &["answers", "caught-up"]), LONG_RUN + 4 * timeout)
         } else if access.lets_kubelet_ask() {
@@ -193,7 +194,7 @@ impl Probes {
                 "ready.sh",
                 timeout,
             ),
-            Formation::Parallel if kubelet_checks_readiness => {
+            Formation::Parallel if kubelet_checks_readiness || has_own_readiness && access.lets_kubelet_ask() => {
                 readiness(ProbeCheck::Synced, request("/readyz?sync&timeout=3s", access), 5)
             }
             // The script sends two requests, the first one for the version.

@@ -2,6 +2,7 @@
 
 use rqchart_core::diagnostic::Findings;
 use rqchart_core::internal::LARGE_STACKS;
+use rqchart_core::internal::opt_outs::AUTO_VACUUM;
 use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::internal::topology::{AUTO_OPTIMIZE, flag_name};
 use rqchart_core::plan::{Fate, ObjectChange};
@@ -104,6 +105,7 @@ fn propose(source: Source<'_>, env: &ClusterEnv<'_>, target: &Target) -> Result<
         let same = rendered.iter().zip(&arguments).take_while(|(one, other)| one == other).count();
         if same == rendered.len() || same >= typed {
             draft.set("extraArgs", &arguments[same..]);
+            AUTO_VACUUM.add_if_it_matters(&mut draft.0, &[]);
             return Ok((draft, base));
         }
         typed -= 1;
