@@ -130,7 +130,7 @@ impl Release {
     fn fill_disk(&self, pod: &Pod) -> Outcome {
         let fill = format!("dd if=/dev/zero of=/rqlite/file/filler bs=1M count={MEBIBYTES}");
         let result = self.namespace.kubectl(&["exec", &pod.name, "-c", "rqlite", "--", "sh", "-c", &fill]);
-        let message = result.err().map(|failure| failure.to_string()).unwrap_or_default();
+        let message = result.err().map_or_default(|failure| failure.to_string());
         // The container may end before dd does.
         let is_full = message.contains("No space left") || message.contains("exit code 137");
         require(is_full, || format!("the disk of {} didn't become full: {message}", pod.name))

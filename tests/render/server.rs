@@ -99,9 +99,11 @@ impl Server {
             Ok(made) => return self.compare(made, &given).map_err(|error| format!("{}: {error}", case.name)),
             Err(errors) => errors,
         };
-        // kubectl prints a line for each refused object.
-        let (network, refused): (Vec<&str>, Vec<&str>) =
-            errors.lines().partition(|line| NETWORK.iter().any(|own| line.contains(own)));
+        // kubectl prints a line for each refused object, and warns of objects that were accepted.
+        let (network, refused): (Vec<&str>, Vec<&str>) = errors
+            .lines()
+            .filter(|line| !line.starts_with("Warning: "))
+            .partition(|line| NETWORK.iter().any(|own| line.contains(own)));
         skipped.extend(network.iter().map(|line| format!("{}: {line}", case.name)));
         if refused.is_empty() { Ok(()) } else { Err(format!("{}: {}", case.name, refused.join("\n"))) }
     }

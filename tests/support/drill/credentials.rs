@@ -199,6 +199,7 @@ fn make_identity(
     }
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = usages.to_vec();
+    params.use_authority_key_identifier_extension = true; // Python requires it
     if is_expired {
         params.not_after = rcgen::date_time_ymd(2020, 1, 2);
     }

@@ -97,7 +97,7 @@ impl Server {
 /// Returns a private key, and the public one as SSH writes it.
 fn ssh_keys() -> (String, String) {
     const KIND: &str = "ecdsa-sha2-nistp256";
-    let key = rcgen::KeyPair::generate().unwrap();
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
     let fields = [KIND.as_bytes(), b"nistp256", key.public_key_raw()];
     let bytes = fields.map(|field| [&u32::try_from(field.len()).unwrap().to_be_bytes(), field].concat()).concat();
     (key.serialize_pem(), format!("{KIND} {}\n", BASE64_STANDARD.encode(bytes)))

@@ -16,7 +16,9 @@ pub(super) const EQUAL: &[&[Arg]] = &[
     &[File("a: _1\nb: 1_000_items\nc: 0x\nd: '-'\ne: 0b2\nf: 1e")],
     &[File("a: 10000000\nb: 123456789012")],
     &[File("a: x y\nb: a#b\nc: a:b\nd: http://x/y?z=1\ne: \"#\"")],
+    &[File("a:\tb")],
     // Quotes, blocks and flow.
+    &[File("a:\n- \"x\ny\"\n")],
     &[File("a: 'yes'\nb: \"012\"\nc: 'it''s'\nd: \"\\u00e4\\t\\x41\"\ne: ''")],
     &[File("a: |\n  x\n   y\n\n  z\nb: >\n  x\n  y\n\n  z\nc: |-\n  x\nd: |+\n  x\n\n")],
     &[File("a: |2\n    x\nb: >-\n  x\n  y\n")],
@@ -364,12 +366,11 @@ pub(super) const DIFFERENT: &[(&str, &[&[Arg]])] = &[
         ],
     ),
     (
-        "the parser follows YAML 1.2 exactly: content after `---`, directives, `\\/`, tabs, flow collections without indentation",
+        "the parser follows YAML 1.2 exactly: content after `---`, directives, `\\/`, flow collections without indentation",
         &[
             &[File("--- {a: 1}\n")],
             &[File("%YAML 1.1\n---\na: 1\n")],
             &[File("a: \"\\/\"")],
-            &[File("a:\tb")],
             &[File("a: [\n1\n]")],
             &[File("a: {\nb: 1\n}")],
         ],

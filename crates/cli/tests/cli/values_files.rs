@@ -331,7 +331,7 @@ fn a_text_of_ten_megabytes_is_refused_in_a_few_lines() {
     assert_snapshot!(said.join("\n"), @r#"
     values.yaml:1:13: error[invalid-value]: labels.a: "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx
     values.yaml:1:1: error[not-a-mapping]: the file holds text, not a mapping
-    values.yaml:3:5: error[invalid-value]: labels.a: "y\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\…
+    values.yaml:2:6: error[invalid-value]: labels.a: "y\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\ny\…
     values.yaml:1:1: error[not-a-mapping]: the file holds text, not a mapping
     "#);
 }

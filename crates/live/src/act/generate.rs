@@ -73,14 +73,14 @@ fn generate_certificate(today: civil::Date) -> Result<Value, rcgen::Error> {
     let mut ca = parameters("rqlite nodes CA", &[])?;
     ca.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     ca.key_usages = vec![KeyUsagePurpose::KeyCertSign];
-    let ca = CertifiedIssuer::self_signed(ca, KeyPair::generate()?)?;
+    let ca = CertifiedIssuer::self_signed(ca, KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?)?;
 
     let mut node = parameters(NODE_SERVER_NAME, &[NODE_SERVER_NAME.to_owned()])?;
     node.is_ca = IsCa::ExplicitNoCa;
     node.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     node.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
     node.use_authority_key_identifier_extension = true; // two CAs with one name are trusted during a renewal
-    let key = KeyPair::generate()?;
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let certificate = node.signed_by(&key, &ca)?;
     Ok(json!({ "ca.crt": ca.pem(), "tls.crt": certificate.pem(), "tls.key": key.serialize_pem() }))
 }

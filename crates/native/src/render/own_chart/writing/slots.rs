@@ -84,21 +84,18 @@ struct Reader<'d> {
     document: &'d str,
     layout: Layout,
     open: Vec<Collection>,
-    /// The end of the latest event that has text.
-    position: usize,
 }
 
 impl Reader<'_> {
     fn read(&mut self, event: Event<'_>, span: Range<usize>) {
         match event {
-            Event::Scalar(text, style, ..) => self.read_scalar(&text, style, span.clone()),
-            Event::MappingStart(..) => self.open_collection(true, span.clone()),
-            Event::SequenceStart(..) => self.open_collection(false, span.clone()),
+            Event::Scalar(text, style, ..) => self.read_scalar(&text, style, span),
+            Event::MappingStart(..) => self.open_collection(true, span),
+            Event::SequenceStart(..) => self.open_collection(false, span),
             Event::Alias(_) => _ = self.begin_node(),
             Event::MappingEnd | Event::SequenceEnd => _ = self.open.pop(),
-            _ => return,
+            _ => {}
         }
-        self.position = span.end;
     }
 
     /// Returns whether the next node is a key.
@@ -118,7 +115,7 @@ impl Reader<'_> {
 
     fn open_collection(&mut self, is_mapping: bool, span: Range<usize>) {
         self.begin_node();
-        let start = self.content_start(span.clone(), &[]);
+        let start = self.content_start(span.clone());
         let is_flow = self.is_in_flow() || self.document[start..span.end].starts_with(['[', '{']);
         self.open.push(Collection { is_mapping, is_flow, is_at_key: false, field: self.field().unwrap_or_default() });
     }
@@ -146,14 +143,10 @@ impl Reader<'_> {
 
     /// Returns [`Slot::head`] and [`Slot::end`].
     ///
-    /// The parser's spans include anchors, and the comment after a quote. They lack the indicator of a block.
+    /// The parser's spans include anchors, and the comment after a quote.
     fn extent(&mut self, style: ScalarStyle, span: Range<usize>) -> (Range<usize>, usize) {
         let is_block = matches!(style, ScalarStyle::Literal | ScalarStyle::Folded);
-        let start = if is_block {
-            self.content_start(self.position.min(span.start)..span.end, &['-', '?', ':'])
-        } else {
-            self.content_start(span.clone(), &[])
-        };
+        let start = self.content_start(span.clone());
         let source = &self.document[start..span.end];
         let length = match style {
             ScalarStyle::Plain => source.len(),
@@ -167,11 +160,11 @@ impl Reader<'_> {
         (start..start + length, start + last_line_end.unwrap_or(length))
     }
 
-    /// Skips whitespace, comments, anchors, tags and some indicators.
-    fn content_start(&mut self, span: Range<usize>, indicators: &[char]) -> usize {
+    /// Skips whitespace, comments, anchors and tags.
+    fn content_start(&mut self, span: Range<usize>) -> usize {
         let mut rest = &self.document[span.clone()];
         loop {
-            rest = rest.trim_start_matches(|c: char| c.is_ascii_whitespace() || indicators.contains(&c));
+            rest = rest.trim_ascii_start();
             let start = span.end - rest.len();
             if rest.starts_with(['&', '!']) {
                 self.layout.properties.push(start..start + word_length(rest));
