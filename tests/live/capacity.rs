@@ -211,7 +211,7 @@ pub fn deadlock(release: &Release) -> Outcome {
     }
     // The pod leaves the Service while the deadlocked rqlited still answers, and not only because it is stopped.
     let state = "kubectl get pod rqdb-0 -o jsonpath='ready={.status.containerStatuses[0].ready}'";
-    let is_deadlocked = in_pod(r#"is_deadlocked "$(goroutines)""#);
+    let is_deadlocked = in_pod(r#"is_deadlocked "$(goroutines "$here" 1)""#);
     release.wait_for(&format!("{state}; {is_deadlocked}"), 0, &["ready=false"])?;
     release.wait_for("kubectl get events", 0, &["rqlited is deadlocked"])?;
     release.wait_for("rqchart status", 1, &["error[deadlock]"])?;
