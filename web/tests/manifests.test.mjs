@@ -162,7 +162,7 @@ test("all files are copied as they are downloaded", async (page) => {
     return String(getSelection());
   });
   await page.getByRole("button", { name: "Copy" }).click();
-  await page.getByText("Copied").waitFor();
+  await page.getByRole("status").getByText("Copied").waitFor();
   const copied = await page.evaluate(() => navigator.clipboard.readText());
   assert.equal(selected.trim(), copied.replaceAll(/^# Source: .*\n/gm, "").trim());
   const download = await downloadBy(page, "Download");

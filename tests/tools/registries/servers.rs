@@ -87,7 +87,7 @@ impl Distribution {
 
 /// Returns the certificate of the servers and its key, which also sign the tokens.
 fn write_certificates(folder: &Path) -> (Certificate, KeyPair) {
-    let (authority_key, key) = (KeyPair::generate().unwrap(), KeyPair::generate().unwrap());
+    let [authority_key, key] = [(); 2].map(|()| KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap()); // for ES256
     let mut authority = CertificateParams::default();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     authority.distinguished_name.push(DnType::CommonName, "authority");
