@@ -51,6 +51,10 @@ impl Workdir {
         let (values, accepted) = if let Ok(text) = fs::read(case.folder.join("values.yaml")) {
             fs::write(self.path("values.yaml"), text).unwrap();
             ("-f values.yaml".to_owned(), "expected")
+        } else if case.name == "production" {
+            // It is no preset.
+            fs::write(self.path("values.yaml"), include_str!("../../chart/examples/production.yaml")).unwrap();
+            ("-f values.yaml".to_owned(), case.name.as_str())
         } else {
             (format!("--preset {}", case.name), case.name.as_str())
         };

@@ -148,7 +148,9 @@ fn prepare_mingw() -> Result<Vec<String>, String> {
     };
     // rustc names the first libraries itself.
     let runtime = ["mingw32", "mingwex", "msvcrt", "gcc"];
-    for name in ["advapi32", "dbghelp", "kernel32", "ntdll", "userenv", "ws2_32"].iter().chain(&runtime) {
+    for name in
+        ["advapi32", "dbghelp", "kernel32", "ntdll", "synchronization", "userenv", "ws2_32"].iter().chain(&runtime)
+    {
         copy(&format!("lib{name}.a"), &format!("{name}.lib"))?;
     }
     copy("crt2.o", "crt2.o")?;
