@@ -11,7 +11,7 @@ use crate::error::{Error, Result};
 use crate::observe::gather::LiveObservation;
 
 /// The statements that remove the statistics. Without the second, the connection for writes would still use them.
-pub(crate) const REMOVAL: [&str; 2] = ["DROP TABLE IF EXISTS sqlite_stat1", "PRAGMA writable_schema = RESET"];
+pub(crate) const REMOVAL: &str = "DROP TABLE IF EXISTS sqlite_stat1; PRAGMA writable_schema = RESET";
 /// In this time, a follower applies a client's `ANALYZE`.
 const CATCHING_UP: Duration = Duration::from_secs(2);
 const PATIENCE: Duration = Duration::from_secs(10);

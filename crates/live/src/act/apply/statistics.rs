@@ -18,29 +18,31 @@ impl Run<'_> {
         if !self.journal.previous().iter().any(optimizes) || sets.iter().any(optimizes) {
             return;
         }
-        let (options, Some(set)) = (&self.cluster.options, sets.first()) else { return };
-        let unchecked = |reason: &str| {
-            let status = self.cluster.commands(self.release).status_rows();
-            options.warn(&format!("the pods' statistics weren't compared: {reason}. This does it: {status}"));
-        };
-        let current = match self.observe(&set.name).await {
-            Ok(current) => current,
-            Err(error) => return unchecked(error.reason()),
-        };
-        match statistics::differ(&current).await {
-            Ok(false) => {}
-            Ok(true) if !current.seen.states().any(|(pod, _)| pod.optimizes) && remove(&current).await.is_ok() => {
-                options.step("Removed the statistics of PRAGMA optimize, because the pods had different ones");
-            }
-            Ok(true) => {
-                let Problem { message, next, .. } = Problem::statistics_differ(&current.seen);
-                options.warn(&format!("{message}. Next: {next}"));
-            }
-            Err(error) => unchecked(error.reason()),
+        let Some(set) = sets.first() else { return };
+        if let Err(error) = self.compare_and_remove(&set.name).await {
+            let (reason, status) = (error.reason(), self.cluster.commands(self.release).status_rows());
+            self.cluster
+                .options
+                .warn(&format!("the pods' statistics weren't compared: {reason}. This does it: {status}"));
         }
+    }
+
+    /// Fails only if the statistics can't be compared. If they can't be removed, a warning says how to do that.
+    async fn compare_and_remove(&self, set: &str) -> Result<()> {
+        let (options, current) = (&self.cluster.options, self.observe(set).await?);
+        if !statistics::differ(&current).await? {
+            return Ok(());
+        }
+        if !current.seen.states().any(|(pod, _)| pod.optimizes) && remove(&current).await.is_ok() {
+            options.step("Removed the statistics of PRAGMA optimize, because the pods had different ones");
+        } else {
+            let Problem { message, next, .. } = Problem::statistics_differ(&current.seen);
+            options.warn(&format!("{message}. Next: {next}"));
+        }
+        Ok(())
     }
 }
 
 async fn remove(current: &LiveObservation) -> Result<()> {
-    current.leader()?.0.connect().await?.execute(&REMOVAL.join("; ")).await
+    current.leader()?.0.connect().await?.execute(REMOVAL).await
 }
