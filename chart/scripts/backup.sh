@@ -26,7 +26,8 @@ told() {
   if answer=$(echo "$command" | "$@" 2>&1); then
     case $answer in *"$text"*) return 0 ;; esac
   fi
-  case $answer in *'ERR! '*) answer=$(echo "$answer" | sed -n 's/.*ERR! //p') ;; esac # without the shell's greeting
+  # Without the shell's greeting.
+  case $answer in *'ERR! '* | *'> Error: '*) answer=$(echo "$answer" | sed -n 's/.*ERR! //p; s/.*> Error: //p') ;; esac
   return 1
 }
 
@@ -42,18 +43,18 @@ number() {
   answer=${answer%%[!0-9]*}
 }
 
-# state KEY: prints a part of the leader's status, as `ask` does. That waits until a long write has ended.
-state() {
-  { echo '.backup /dev/fd/2' | shell "$long" probe "$host" -t "${long}s" -P "/status?key=store.$1&" >/dev/null; } 2>&1
+# leader_status KEY: prints a part of the leader's status, as `ask` does. That waits until a long write has ended.
+leader_status() {
+  { echo '.backup /dev/fd/2' | shell "$long" probe "$host" -t "${long}s" -P "/status?key=$1&" >/dev/null; } 2>&1
 }
 
 # has_lasting_transaction: succeeds if a client's transaction stays open for three seconds.
 has_lasting_transaction() {
   for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do
-    [ "$(state sqlite3.transaction.rw)" = true ] || return 1
+    [ "$(leader_status store.sqlite3.transaction.rw)" = true ] || return 1
     sleep 0.25
   done
-  [ "$(state sqlite3.transaction.rw)" = true ]
+  [ "$(leader_status store.sqlite3.transaction.rw)" = true ]
 }
 
 # copied: downloads a copy from the leader. A follower would have to forward it, which rqlited limits to 30 s.
@@ -61,16 +62,18 @@ copied() {
   answer="no pod from $base-0.$domain on knows a leader"
   host=$(leader) || return 1
   # rqlited refuses a backup during another one, or during a snapshot.
-  while state snapshot_cas | grep -q '"duration"'; do sleep 2; done
-  index=$(state raft.last_log_index | grep -xE '[0-9]+') || index=0 # in doubt, the last copy is held
+  while leader_status store.snapshot_cas | grep -q '"duration"'; do sleep 2; done
+  index=$(leader_status store.raft.last_log_index | grep -xE '[0-9]+') || index=0 # in doubt, the last copy is held
   has_lasting_transaction && incomplete=yes || incomplete=''
-  header=''
-  ! fetch_copy || return 0
-  case $answer in *'500 Internal Server Error'*) ;; *) return 1 ;; esac
-  # A long read or an open transaction prevents the snapshot before a backup. With this format, the leader copies the
-  # database on its volume instead. That copy has another header than a restored database.
-  header='100 100'
-  fetch_copy -P '/db/backup?fmt=delete&'
+  # A plain download begins with a snapshot, which would store any damage. So it is only for a volume without room.
+  if leader_status extensions.names | grep -q rqchart-no-room-for-copy; then
+    echo "backup.sh: warning: the volume of $host has no room for two copies of the database, so it takes a snapshot first"
+    header=''
+    fetch_copy
+  else
+    header='100 100' # the leader's copy has another header than a restored database
+    fetch_copy -P '/db/backup?fmt=delete&'
+  fi
 }
 
 fetch_copy() {

@@ -131,9 +131,7 @@ wait_for_adoption() {
   [ -z "$was_member" ] || outwait_old_replication
   close_disk
   echo 'start.sh: join'
-  rm -rf "$kept"
-  mkdir "$kept" # it is deleted when this node has the leader's rows
-  mv "$data" "$kept/moved"
+  set_aside
   mark_disk "$home"
   sync
 }

@@ -54,6 +54,23 @@ keep_database() {
   ! mkdir "$kept" || ln "$data"/db.sqlite* "$kept" 2>/dev/null || :
 }
 
+# has_rows: succeeds if the data folder has a snapshot, or a database with more than its first page.
+has_rows() {
+  for file in "$data"/*snapshots/*/meta.json "$data/db.sqlite-wal"; do
+    [ ! -s "$file" ] || return 0
+  done
+  [ -n "$(find "$data/db.sqlite" -size +4096c 2>/dev/null)" ]
+}
+
+# set_aside: moves the data, and the files that were kept of it, into a folder that only a person deletes.
+set_aside() {
+  aside=${data%/*}/aside-$(date -u +%Y%m%dT%H%M%SZ)
+  mkdir -p "$aside"
+  for folder in "$kept" "$data"; do [ ! -d "$folder" ] || mv "$folder" "$aside"; done
+  sync
+  echo "start.sh: the earlier data of this disk is in $aside"
+}
+
 # read_mark: sets current to the text of the mark, or fails without one. Unlike cat, it starts no process.
 read_mark() {
   current=''

@@ -257,6 +257,12 @@ decide_without_data() {
       exit 1
     fi
     try_to_decide
+    # rqlited would delete the WAL, which has the newest rows.
+    if [ "$decision" = bootstrap ] && has_rows; then
+      kill -9 "$placeholder"
+      echo 'start.sh: this disk has rows, but no Raft log, and no other pod has data. rqchart status --rows names the repair'
+      exit 1
+    fi
     [ "$decision" != bootstrap ] || prepare_new_cluster "$@"
     [ -z "$decision" ] || break
     sleep 1
@@ -267,6 +273,7 @@ decide_without_data() {
   wait "$placeholder" 2>/dev/null || :
   trap - TERM INT
   rm -rf "$waiting"
+  [ "$decision" != join ] || ! has_rows || set_aside
   mark_disk "$home"
 }
 
@@ -425,6 +432,8 @@ enlarge_stacks
 strip_line_breaks
 find_stores "$@"
 rm -rf "$draft" # it may have filled the volume
+# rqchart may still use a newer one from another container.
+find "${data%/*}" -maxdepth 1 -name 'rqchart-scratch-*' -mmin +180 -exec rm -rf {} + 2>/dev/null || :
 wait_for_space
 for flag; do
   shift
@@ -444,7 +453,7 @@ if [ -s "$data/raft.db" ]; then
   [ -n "$decision" ] || decide_with_data
 fi
 if [ -n "$restore" ] && [ -s "$data/raft.db" ] && is_unused "$@"; then
-  rm -f "$data/raft.db"
+  rm -f "$data"/db.sqlite* "$data/raft.db"
   decision=''
 fi
 [ -n "$decision" ] || decide_without_data "$@"

@@ -3,11 +3,12 @@
 use crate::pod::{LEADER, Pod, Run, fqdn};
 use crate::{Test, tests};
 
-const COPY: &str = "db/backup";
+const COPY: &str = "db/backup?fmt=delete";
 
 pub fn tests() -> Vec<Test> {
     tests![
         the_leader_makes_the_backup,
+        a_leader_without_room_makes_no_copy,
         a_new_leader_is_asked_next,
         the_leader_is_found_during_a_long_write,
         each_attempt_starts_with_a_new_file,
@@ -32,12 +33,12 @@ fn fails(pod: &Pod, message: &str) -> Run {
 
 /// Returns the pods that were asked for a backup, in order.
 fn asked(run: &Run) -> Vec<&str> {
-    let lines = run.log.iter().filter(|line| line.contains(" -t 604800s: .backup "));
+    let lines = run.log.iter().filter(|line| line.contains(" -t 604800s") && line.contains(".part"));
     lines.map(|line| line.split_once(" rqlite -H ").unwrap().1.split_once(": ").unwrap().0).collect()
 }
 
 fn host(name: &str) -> String {
-    format!("{} -p 4001 -t 604800s", fqdn(name))
+    format!("{} -p 4001 -t 604800s -P /{COPY}&", fqdn(name))
 }
 
 fn the_leader_makes_the_backup() {
@@ -45,6 +46,13 @@ fn the_leader_makes_the_backup() {
     let pod = ["rqdb-0", "rqdb-1", "rqdb-2"].iter().fold(pod, |pod, name| pod.answers(&fqdn(name), COPY, "rows"));
     let run = fails(&pod, "rqlited does not start here");
     assert_eq!(asked(&run), [host("rqdb-2")]);
+}
+
+fn a_leader_without_room_makes_no_copy() {
+    let pod = job().leader("rqdb-0", "rqdb-0").answers(&fqdn("rqdb-0"), "db/backup", "rows");
+    let pod = pod.answers(&fqdn("rqdb-0"), "status?key=extensions.names", r#"["rqchart-no-room-for-copy"]"#);
+    let run = fails(&pod, "rqlited does not start here");
+    assert_eq!(asked(&run), [format!("{} -p 4001 -t 604800s", fqdn("rqdb-0"))]);
 }
 
 fn a_new_leader_is_asked_next() {
@@ -60,7 +68,7 @@ fn the_leader_is_found_during_a_long_write() {
 }
 
 fn each_attempt_starts_with_a_new_file() {
-    let pod = job().leader("rqdb-0", "rqdb-1").answers(&fqdn("rqdb-1"), "db/backup.cut", "rows that were");
+    let pod = job().leader("rqdb-0", "rqdb-1").answers(&fqdn("rqdb-1"), &format!("{COPY}.cut"), "rows that were");
     let pod = pod.leader_after(1, "rqdb-0", "rqdb-2").answers(&fqdn("rqdb-2"), COPY, "rows");
     let run = fails(&pod, "rqlited does not start here");
     assert_eq!(asked(&run), [host("rqdb-1"), host("rqdb-2")]);
@@ -80,7 +88,7 @@ fn without_a_leader_there_is_no_backup() {
 fn it_uses_the_user_for_backups() {
     let pod = job().with_users().leader("rqdb-0", "rqdb-0").answers(&fqdn("rqdb-0"), COPY, "rows");
     let run = fails(&pod, "rqlited does not start here");
-    assert_eq!(asked(&run), [format!("{} -p 4001 -u rqchart-backup:b* -t 604800s", fqdn("rqdb-0"))]);
+    assert_eq!(asked(&run), [format!("{} -p 4001 -u rqchart-backup:b* -t 604800s -P /{COPY}&", fqdn("rqdb-0"))]);
     let answers = format!("{} -p 4001 -u rqchart-probe:p w -P /{LEADER}&", fqdn("rqdb-0"));
     assert!(run.log[0].contains(&answers), "{run:?}");
 }

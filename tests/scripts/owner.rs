@@ -92,7 +92,7 @@ fn a_foreign_disk_joins_with_an_empty_folder() {
     let pod = Pod::new("rqdb-1").with_unmarked_data(&from_production()).members_after(1, "rqdb-2", &["rqdb-2"]);
     let pod = pod.answers(&fqdn("rqdb-2"), ".remove rqdb-1", REMOVED).rounds(1);
     assert_eq!(start(&pod).1.arguments, expected(&pod, "rqdb-1", 3, &Way::Joins(&[2, 0]), &[]));
-    assert!(!pod.has("data/raft.db") && pod.has("kept/moved/raft.db"));
+    assert!(!pod.has("data/raft.db") && pod.has_set_aside("data/raft.db"));
     assert_eq!(pod.read(MARK), HOME);
 }
 

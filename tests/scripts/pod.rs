@@ -191,6 +191,12 @@ impl Pod {
         Self::new(&format!("{set}-0")).named(&fqdn(name))
     }
 
+    /// Whether a script has moved a file into a folder that only a person deletes.
+    pub fn has_set_aside(&self, file: &str) -> bool {
+        let mut folders = fs::read_dir(self.folder.path()).unwrap().map(Result::unwrap);
+        folders.any(|it| it.file_name().to_string_lossy().starts_with("aside-") && it.path().join(file).exists())
+    }
+
     /// Sets the numbers of voters in `cluster.env`.
     pub fn cluster(self, voters: u32, max_voters: u32) -> Self {
         let numbers = format!("SEEDS={}\nVOTERS={voters}\nMAX_VOTERS={max_voters}\n", seeds(voters));

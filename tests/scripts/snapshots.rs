@@ -1,6 +1,6 @@
 //! Tests `snapshots.sh`, which decides whether rqlited may keep its database file.
 
-use crate::pod::Pod;
+use crate::pod::{Pod, fqdn};
 use crate::start::start;
 use crate::{Test, test};
 
@@ -38,7 +38,9 @@ pub fn tests() -> Vec<Test> {
         a_mark_without_a_checksum,
         rqlited_checks_a_mark_with_an_index,
         a_failed_restore_ends_rqlited,
-        a_single_voter_keeps_its_database_until_it_has_started
+        a_single_voter_keeps_its_database_until_it_has_started,
+        rows_without_a_log_start_no_new_cluster,
+        rows_without_a_log_are_set_aside_before_a_join
     ]);
     tests
 }
@@ -111,4 +113,27 @@ fn a_single_voter_keeps_its_database_until_it_has_started() {
     let pod = pod.answers("127.0.0.1", "readyz?sync&timeout=1s", "ok").rounds(6);
     pod.run("test.sh", &[]);
     assert!(!pod.has("kept"));
+}
+
+fn rows_without_a_log_start_no_new_cluster() {
+    let (one_page, two_pages) = ("x".repeat(4096), "x".repeat(8192));
+    for (file, text, starts) in [
+        ("data/db.sqlite", two_pages.as_str(), false),
+        ("data/db.sqlite-wal", "rows", false),
+        ("data/wsnapshots/2-9-1000/meta.json", "{}", false),
+        ("data/db.sqlite", &one_page, true),
+    ] {
+        let pod = Pod::new("rqdb-0").cluster(1, 1).with_text("data/raft.db", "").with_text(file, text);
+        let run = pod.run("start.sh", &[]);
+        let has_refused = run.out.iter().any(|line| line.contains("has rows, but no Raft log"));
+        assert_eq!((run.status.success(), has_refused), (starts, !starts), "{file}: {run:?}");
+        assert!(pod.has(file));
+    }
+}
+
+fn rows_without_a_log_are_set_aside_before_a_join() {
+    let pod = Pod::new("rqdb-1").with_text("data/db.sqlite-wal", "rows").members("rqdb-2", &["rqdb-2"]);
+    let pod = pod.answers(&fqdn("rqdb-2"), ".remove rqdb-1", "Connected to http://rqdb:4001\n");
+    start(&pod);
+    assert!(!pod.has("data/db.sqlite-wal") && pod.has_set_aside("data/db.sqlite-wal"));
 }

@@ -14,6 +14,7 @@ pub fn tests() -> Vec<Test> {
         only_a_full_volume_prevents_the_start,
         rqlited_starts_when_there_is_space,
         a_full_volume_ends_rqlited,
+        a_sign_says_that_no_copy_fits,
         after_the_start_loops_wait_without_a_process
     ]
 }
@@ -34,7 +35,8 @@ fn rqlited_starts_when_there_is_space() {
 }
 
 fn a_full_volume_ends_rqlited() {
-    let rqlited = "set -eu; . scripts/env.sh; . scripts/space.sh; trap 'exit 2' ABRT; watch_space & wait";
+    let rqlited =
+        "set -eu; . scripts/env.sh; . scripts/space.sh; note_room() { :; }; trap 'exit 2' ABRT; watch_space & wait";
     let hour = Duration::from_hours(1);
     for (file, time, sleeps) in [
         ("data/raft.db", SystemTime::now() + hour, 2),
@@ -49,6 +51,17 @@ fn a_full_volume_ends_rqlited() {
         }
         let run = pod.run("test.sh", &[]);
         assert_eq!((run.status.code(), run.log.len()), (Some(2), sleeps), "{file}");
+    }
+}
+
+fn a_sign_says_that_no_copy_fits() {
+    let script = "set -eu; . scripts/env.sh; . scripts/snapshots.sh; . scripts/space.sh; full || note_room";
+    let pod = Pod::new("rqdb-0").with_text("scripts/test.sh", script).with_file("data/extensions/other");
+    let mut pod = pod.with_text("data/db.sqlite", &"x".repeat(4 << 20)).answers("127.0.0.1", "readyz?noleader", "ok");
+    for (blocks, has_sign) in [("9000 4000 4096", true), ("9000 4200 4096", false), ("0 0 4096", false)] {
+        pod = pod.with_text("blocks", blocks);
+        assert!(pod.run("test.sh", &[]).status.success());
+        assert_eq!(pod.has("data/extensions/rqchart-no-room-for-copy"), has_sign, "{blocks}");
     }
 }
 
