@@ -71,14 +71,18 @@ fn equal_hashes_of_damaged_pods_are_no_reason_to_delete_the_intact_disk() {
 }
 
 #[test]
-fn a_restore_saves_an_intact_copy_and_each_damaged_one_that_may_have_other_rows() {
+fn a_restore_saves_an_intact_database_and_each_disk_whose_rows_no_intact_quorum_has() {
     let (intact, empty, backup) = (database("orders", 20_000), database("", 0), database("orders", 1));
     let broken = damaged(intact.clone());
-    for (disks, expected) in [
-        ([&broken, &broken, &intact], vec![("saved.sqlite", &intact)]),
-        ([&broken, &broken, &broken], vec![("saved.sqlite", &broken)]),
-        ([&empty, &broken, &empty], vec![("saved.rqdb-1.sqlite", &broken), ("saved.sqlite", &empty)]),
+    for (disks, database, archives) in [
+        ([&intact, &intact, &intact], &intact, &[][..]),
+        ([&intact, &backup, &intact], &intact, &[1]),
+        ([&broken, &broken, &intact], &intact, &[0, 1, 2]),
+        ([&broken, &broken, &broken], &broken, &[0, 1, 2]),
+        ([&empty, &broken, &empty], &empty, &[1]),
     ] {
+        let archives = archives.iter().map(|at: &usize| (format!("saved.rqdb-{at}.tar"), disks[*at]));
+        let expected: Vec<_> = archives.chain([("saved.sqlite".to_owned(), database)]).collect();
         in_namespace(async |server, person| {
             let release = install(server, person).await;
             set_disks(server, disks.map(Vec::as_slice));
@@ -93,6 +97,29 @@ fn a_restore_saves_an_intact_copy_and_each_damaged_one_that_may_have_other_rows(
             }
         });
     }
+}
+
+#[test]
+fn a_disk_that_cannot_be_saved_stays_unless_that_is_allowed() {
+    let intact = database("orders", 20_000);
+    in_namespace(async |server, person| {
+        let release = install(server, person).await;
+        set_disks(server, [&intact, &intact, &damaged(intact.clone())]);
+        server.pods.lock().unwrap().failing = Some("data");
+        let (file, folder) = (tempfile::NamedTempFile::new().unwrap(), tempfile::tempdir().unwrap());
+        std::fs::write(&file, database("orders", 1)).unwrap();
+        let save_as = folder.path().join("saved.sqlite");
+        let restore = Box::pin(release.prepare_restore(Source::File(file.path()))).await.unwrap();
+        let refusal = Box::pin(release.restore(&restore, &save_as)).await.unwrap_err();
+        assert_eq!((refusal.obstacles()[0].id, server.pods.lock().unwrap().loads.len()), ("data-not-saved", 0));
+
+        let careless = person.release_allowing("snapshot-not-checked").await;
+        let rebuild = Box::pin(careless.prepare_rebuild("rqdb-2")).await.unwrap();
+        let refusal = Box::pin(careless.recover(&rebuild, &save_as)).await.unwrap_err();
+        assert!(refusal.obstacles()[0].id == "data-not-saved" && server.get(CLAIMS, "data-rqdb-2").is_some());
+
+        Box::pin(person.release_allowing("data-not-saved").await.restore(&restore, &save_as)).await.unwrap();
+    });
 }
 
 #[test]

@@ -44,10 +44,9 @@ fn shellcheck_finds_nothing() -> Completion {
     let live = concat!(env!("CARGO_MANIFEST_DIR"), "/../crates/live/src");
     let in_pods = [
         "act/recover/survivor.sh",
-        "act/volume.sh",
         "connect/kubernetes/watchdog.sh",
+        "observe/folder.sh",
         "observe/scheduled/copies.sh",
-        "observe/stored_snapshot/files.sh",
     ];
     check.args(in_pods.map(|script| format!("{live}/{script}")));
     assert_no_output("shellcheck", &check.output().unwrap());

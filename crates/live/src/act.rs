@@ -13,6 +13,7 @@ mod install_from_backup;
 mod recover;
 pub(crate) mod restore;
 mod room;
+mod save_disks;
 mod shell;
 pub(crate) mod sql;
 mod status;

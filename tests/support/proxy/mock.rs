@@ -93,6 +93,11 @@ impl MockCluster {
             let backups = self.store.iter().map(|(name, bytes)| format!("{};{name}\n", bytes.len()));
             return Some(format!("rqdb\n{}", backups.collect::<Vec<_>>().concat()).into_bytes());
         }
+        match argument {
+            "folders-with-rows" => return Some(self.disks.get(pod).map_or_default(|_| b"data\n".to_vec())),
+            "data" => return self.disks.get(pod).cloned(), // the archive of that folder
+            _ => {}
+        }
         if argument == "lead" {
             self.members.clear();
             [pod.to_owned()].into_iter().chain(self.running.clone()).for_each(|pod| self.start(&pod));

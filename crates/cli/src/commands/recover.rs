@@ -11,7 +11,7 @@ use crate::live::{self, ClusterArgs, RiskArgs, status_text, text};
 use crate::output;
 use crate::verdict::Verdict;
 
-// Without a flag, it starts the pods that wait behind one that is down. If most disks are lost or come from another namespace, the pod with the newest log becomes the only member, and the others join it. If a member can't catch up, another voter becomes the leader.
+// Without a flag, it starts the pods that wait behind one that is down. If most disks are lost or come from another namespace, the pod with the newest log becomes the only member, and the others join it. If a member can't catch up, another voter becomes the leader. A damaged pod starts from its stored snapshot, if that helps.
 #[derive(Debug, Args)]
 #[command(
     after_help = "If the command is interrupted, run it again. Exit codes: 0 repaired, 1 another pod is damaged or rows still differ, 2 refused or failed."
@@ -20,7 +20,7 @@ pub(crate) struct RecoverArgs {
     /// Keep the data of this pod. It must have the newest Raft log [default: the first such pod]
     #[arg(long, value_name = "POD", group = "repair")]
     survivor: Option<String>,
-    /// Replace the disk of one pod that is damaged, has other rows or doesn't start; its data is saved in the current folder
+    /// Replace the disk of one pod that is damaged, has other rows or doesn't start; the old disk is saved in the current folder
     #[arg(long, value_name = "POD", group = "repair")]
     rebuild: Option<String>,
     /// Give up a Kubernetes node that is off and won't return. The release's local disks on that node are lost. Can be repeated

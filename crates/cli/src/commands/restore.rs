@@ -81,13 +81,13 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
             transfers(restore.content.bytes, restore.replaced_bytes, restore.pods_to_download),
         ];
         if restore.starts_over {
-            lines.push("All pods and their disks are DELETED, and a new cluster starts. Writes that are only in the Raft log are lost.".to_owned());
+            lines.push("All disks are saved as archives. Then all pods and their disks are DELETED, and a new cluster starts.".to_owned());
         }
         if restore.scales_in {
             lines.push("The backup is too large for the Raft log, so the cluster is scaled to one pod and back. Pause Argo CD or Flux.".to_owned());
         }
         if restore.starts_empty {
-            lines.push("The pod's files are moved aside on its volume, and it starts empty before it loads the backup.".to_owned());
+            lines.push("The pod's disk is saved as an archive, and its files are moved aside. It starts empty, and loads the backup.".to_owned());
         }
         if restore.content.tables.is_empty() {
             report::warning("the backup has no table");

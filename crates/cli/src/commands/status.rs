@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use clap::Args;
 use rqchart_live::internal::{ClusterExt as _, ReleaseExt as _, StatusExt as _};
-use rqchart_live::{Cluster, Comparison, ErrorKind, Release, Status};
+use rqchart_live::{Cluster, Comparison, ErrorKind, ProblemKind, Release, Status};
 use serde::Serialize;
 
 use crate::failure::Failure;
@@ -115,10 +115,13 @@ async fn find(args: &StatusArgs, cluster: &Cluster) -> Result<(Vec<Release>, Vec
 /// Adds the report of a release, also if its rows can't be compared.
 async fn examine(args: &StatusArgs, release: &Release, reports: &mut Vec<Report>) -> Result<(), rqchart_live::Error> {
     let mut status = release.status().await?;
-    if args.rows && status.leader.is_none() {
+    // Without a leader, there is nothing to compare, but disks may be damaged.
+    let is_damaged = status.problems.iter().any(|problem| problem.id == ProblemKind::DataDamaged);
+    let examines = args.rows && (status.leader.is_some() || is_damaged);
+    if args.rows && !examines {
         report::note("the rows weren't compared, because that needs one leader");
     }
-    let rows = if args.rows && status.leader.is_some() { Some(release.compare_rows().await) } else { None }.transpose();
+    let rows = if examines { Some(release.compare_rows().await) } else { None }.transpose();
     if let Ok(Some(rows)) = &rows {
         status.add_comparison(rows);
     }

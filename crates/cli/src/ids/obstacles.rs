@@ -116,8 +116,8 @@ pub(super) const ALL: &[Row] = &[
     ),
     (
         "data-not-saved",
-        "`recover` can't save the newest database before its repair.",
-        "Correct what the message names. To repair without that backup, add `--allow data-not-saved`.",
+        "`recover` or `restore` can't save a disk that it would delete, empty or overwrite.",
+        "Correct what the message names. To repair without that archive, add `--allow data-not-saved`.",
     ),
     (
         "foreign-keys-ignored",

@@ -267,6 +267,16 @@ pub(super) const ERRORS: &[Row] = &[
         "Correct the bucket, its credentials or the network policy. Pods read new credentials only when they restart. If long reads prevent the uploads, set backup.automatic.vacuum.",
     ),
     (
+        "ahead-of-leader",
+        "A follower has a snapshot beyond the leader's Raft log. That happens when the volumes of a majority return to an earlier state. The follower keeps its own rows, and skips new writes.",
+        "Run `rqchart status --rows`, and follow its advice. The repair saves the follower's rows first: docs/repairs.md#damaged-data.",
+    ),
+    (
+        "data-set-aside",
+        "A pod has started empty, and its earlier files are in another folder of its volume. They may have rows that the cluster lacks, so only a person deletes them.",
+        "Save the folder if you may need it, and then delete it. `status` prints both commands.",
+    ),
+    (
         "uploads-held",
         "The cluster has started without a leader, so its disks may be older than the upload of backup.automatic. It uploads nothing until it has kept that upload under another name. This is a warning until an attempt has failed.",
         "Correct the store or its keys. If you don't need that upload, the printed command resumes the uploads: docs/backups.md#the-kept-upload.",

@@ -9,10 +9,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use futures_util::FutureExt as _;
-use rqchart::Manifest;
 
 use crate::connect::release::Release;
-use crate::connect::rqlite::{Download, Encoding, Node, NodeState, SNAPSHOT_FAILED};
+use crate::connect::rqlite::{Encoding, Node, NodeState};
 use crate::error::{Error, Result};
 use crate::judge::outage;
 use crate::observe::client_load::lasts;
@@ -20,7 +19,6 @@ use crate::observe::content::{Content, Examined};
 use crate::observe::gather::LiveObservation;
 use crate::observe::integrity::Integrity;
 use crate::observe::observation::{Observation, SeenPod};
-use crate::options::Progress;
 
 pub use scheduled_copy::SavedCopy;
 
@@ -99,8 +97,8 @@ impl Release {
     /// Like [`back_up`](Self::back_up), but without a leader it saves the database of the pod with the newest log. During a long
     /// write, it saves the rows from before it. If no pod has any, it saves the database file from the volume of one that is crash-looping.
     ///
-    /// With a leader, it [checks and compares](Self::compare_rows) the pods first, and saves one with the right rows. If all
-    /// databases are damaged, it saves an intact one from a stored snapshot or from a volume.
+    /// With a leader or with damage, it [checks and compares](Self::compare_rows) the pods first, and saves one with the right rows.
+    /// If no pod is known to have them, it saves the intact source with most rows.
     ///
     /// # Errors
     /// If the file exists, several pods lead, no data can be reached, or all of it is damaged.
@@ -108,7 +106,9 @@ impl Release {
         new_part(file)?; // before the long checks
         let current = self.options.retry_for(RETRIES, || self.observe_with_faults()).await?;
         // An open transaction prevents the snapshots that a comparison needs.
-        if current.leader().is_ok_and(|(_, state)| !state.open_transaction) {
+        let can_compare = current.leader().is_ok_and(|(_, state)| !state.open_transaction);
+        let is_broken = current.seen.pods.iter().any(SeenPod::cannot_open_data) && current.busy_node().is_none();
+        if can_compare || is_broken {
             return self.back_up_best(current, file).boxed().await;
         }
         match self.back_up_newest_pod(file).await {
@@ -134,16 +134,14 @@ impl Release {
             if let Some((pod, state)) = outage::newest(&current.seen) {
                 return self.save_follower(&current, pod, state, file).await;
             }
-            let Some(pod) =
-                current.pods.iter().find(|pod| current.seen.pod(&pod.name).is_some_and(SeenPod::is_crash_looping))
-            else {
+            let Some(pod) = current.seen.pods.iter().find(|pod| pod.is_crash_looping()) else {
                 current.seen.check_not_stopped()?;
                 return Err(Error::failed(format!(
                     "no pod with data answers. This says why: {}",
                     self.commands().status()
                 )));
             };
-            self.save_from_volume(&current, pod, file).await
+            self.save_from_volume(&current, &pod.name, file).await
         };
         self.options.retry_while_busy(RETRIES, attempt).await
     }
@@ -161,10 +159,12 @@ impl Release {
         Ok(NewestCopy { pod: leader.pod.clone(), content, gaps })
     }
 
-    async fn save_from_volume(&self, current: &LiveObservation, pod: &Manifest, file: &Path) -> Result<NewestCopy> {
-        let part = new_part(file)?;
-        let time = self.open_volume(pod).await?.download_database(part.path()).await?;
-        let name = format!("the database file of {}", pod.name);
+    async fn save_from_volume(&self, current: &LiveObservation, pod: &str, file: &Path) -> Result<NewestCopy> {
+        let (part, name) = (new_part(file)?, format!("the database file of {pod}"));
+        let path = part.path();
+        let download = self.with_folder(current, pod, |folder| async move { folder.download_database(path).await });
+        let named = |error: Error| if error.is_damage() { Error::damaged(format!("{name} {error}")) } else { error };
+        let time = download.boxed().await.map_err(named)?;
         let content = Content::read(part.path(), &name, self.has_extensions()).await?;
         if content.tables.is_empty() {
             return Err(Error::damaged(format!("{name} has no table: rqlited may have replaced it. Restore a backup")));
@@ -172,8 +172,8 @@ impl Release {
         keep(part, file)?;
         let age =
             format!("The file was last written at {time}. The backup lacks rows that were only in the Raft log then.");
-        let gaps = [Some(age), other_disks(&current.seen, &pod.name), content.doubt()];
-        Ok(NewestCopy { pod: pod.name.clone(), content, gaps: gaps.into_iter().flatten().collect() })
+        let gaps = [Some(age), other_disks(&current.seen, pod), content.doubt()];
+        Ok(NewestCopy { pod: pod.to_owned(), content, gaps: gaps.into_iter().flatten().collect() })
     }
 
     pub(crate) async fn save_follower(
@@ -194,7 +194,7 @@ impl Release {
 
     async fn save_busy(&self, node: &Node, file: &Path) -> Result<NewestCopy> {
         let part = new_part(file)?;
-        node.connect().await?.back_up_by_copy(false).await?.save(part.path(), |_| {}).await?;
+        node.connect().await?.back_up_by_copy(false, Encoding::Plain).await?.save(part.path(), |_| {}).await?;
         let content = self.check_backup(node, part.path()).await?;
         keep(part, file)?;
         let gap = format!(
@@ -229,33 +229,6 @@ impl Release {
         }
         content.unless_damaged().map_err(|bad| bad.into_error(&name))
     }
-
-    /// Writes the database of a node into a file, without a check.
-    pub(crate) async fn download(&self, node: &Node, state: &NodeState, must_lead: bool, file: &Path) -> Result<()> {
-        let progress =
-            |bytes: u64| self.options.report(Progress::Copied { bytes, total: bytes.max(state.database_bytes) });
-        let download = match Box::pin(self.begin_download(node, state, must_lead)).await {
-            // A long read or an open transaction prevents the snapshot. A busy node only needs time.
-            Err(error) if !error.is_busy() && error.to_string().contains(SNAPSHOT_FAILED) => {
-                self.check_room_for_copy(&node.pod, state).await.map_err(|full| error.and(&full.to_string()))?;
-                node.connect().await?.back_up_by_copy(must_lead).await?
-            }
-            download => download?,
-        };
-        download.save(file, progress).await
-    }
-
-    async fn begin_download<'n>(&self, node: &'n Node, state: &NodeState, must_lead: bool) -> Result<Download<'n>> {
-        let encoding = node.link().first_encoding();
-        let mut first = node.connect().await?.back_up(must_lead, encoding).await?;
-        if !first.needs_gzip(state.database_bytes).await? {
-            return Ok(first);
-        }
-        drop(first);
-        // The node is busy until it notices the end of the first download.
-        let compressed = || async { node.connect().await?.back_up(must_lead, Encoding::Gzip).await };
-        self.options.retry_while_busy(Duration::ZERO, compressed).await
-    }
 }
 
 /// Returns the state of a node that has applied a log index.
@@ -283,8 +256,9 @@ fn open_transaction(seen: &Observation, state: &NodeState) -> Option<String> {
 }
 
 fn other_disks(seen: &Observation, source: &str) -> Option<String> {
-    let others = seen.pods.iter().filter(|pod| pod.may_vote && !pod.has_data() && pod.name != source);
-    let others: Vec<_> = others.map(|pod| &pod.name).chain(&seen.kept_claims).map(String::as_str).collect();
+    let others = seen.pods.iter().filter(|pod| pod.may_vote && !pod.has_data());
+    let others = others.map(|pod| &pod.name).chain(&seen.kept_claims).map(String::as_str);
+    let others: Vec<_> = others.filter(|pod| *pod != source).collect();
     (!others.is_empty()).then(|| format!("The backup lacks any rows that only {} had.", others.join(", ")))
 }
 

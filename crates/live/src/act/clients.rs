@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use rqchart::Manifest;
 
@@ -10,9 +11,12 @@ use crate::connect::gate::Reason;
 use crate::connect::guard::Guard;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Node, NodeState};
-use crate::error::{Result, permitted};
+use crate::error::{Error, Result, permitted};
 use crate::judge::change::ids::CLIENTS_NOT_KEPT_AWAY;
 use crate::observe::content::Content;
+use crate::observe::download::may_take_snapshot;
+use crate::observe::folder::Folder;
+use crate::observe::gather::LiveObservation;
 use crate::observe::observation::Observation;
 
 /// The clients count as gone if none has written for this long.
@@ -43,13 +47,21 @@ impl Position {
 impl Release {
     /// Closes the Services, and ends the open connections if writes go on. Returns whether the writes have stopped.
     pub(crate) async fn keep_clients_away(&self) -> Result<bool> {
+        self.keep_clients_away_with(async { Ok(()) }).await
+    }
+
+    /// The same. `before_restart` runs only if pods must restart.
+    pub(crate) async fn keep_clients_away_with(
+        &self,
+        before_restart: impl Future<Output = Result<()>>,
+    ) -> Result<bool> {
         let is_closed = self.close_services().await?;
         if self.becomes_quiet().await? {
             return Ok(true);
         }
         // If a GitOps tool has opened the Services, the clients would only connect again.
         let can_help = is_closed && !self.gate().closed().await?.is_empty();
-        Ok(can_help && self.end_connections().await? && self.becomes_quiet().await?)
+        Ok(can_help && self.end_connections(before_restart).await? && self.becomes_quiet().await?)
     }
 
     /// Returns whether that was possible.
@@ -89,18 +101,29 @@ impl Release {
     }
 
     /// Restarts the pods one after the other. Returns whether it has done so.
-    async fn end_connections(&self) -> Result<bool> {
-        let seen = self.options.retry(|| self.observe()).await?.seen;
-        let Some(pods) = restart_order(&seen) else { return Ok(false) };
+    async fn end_connections(&self, before_restart: impl Future<Output = Result<()>>) -> Result<bool> {
+        let current = self.options.retry(|| self.observe()).await?;
+        let Some(pods) = restart_order(&current.seen) else { return Ok(false) };
+        before_restart.await?;
         for pod in pods {
             self.options.step(&format!("Restarting {pod}, because clients still write over open connections"));
-            if permitted(self.options.reconnect(|| self.replace_pod(pod)).await)?.is_none() {
-                self.options.warn("you may not delete pods, so the connections stay open");
+            if permitted(self.options.reconnect(|| self.restart(&current, pod)).await)?.is_none() {
+                self.options.warn("you may not restart pods, so the connections stay open");
                 return Ok(false);
             }
             self.wait_for_all_pods().await?;
         }
         Ok(true)
+    }
+
+    /// A deleted pod takes a snapshot as it stops. So one that isn't known to be intact is ended with SIGABRT instead.
+    async fn restart(&self, current: &LiveObservation, name: &str) -> Result<()> {
+        let (node, old) = (current.node(name)?, current.seen.pod(name).ok_or_else(Error::cluster_changed)?);
+        if may_take_snapshot(node).boxed().await {
+            return self.replace_pod(name).await;
+        }
+        Folder::beside(node).run(&["abort"]).await?;
+        self.wait_for_restart(old).await
     }
 
     pub(crate) async fn position(&self) -> Result<Position> {

@@ -3,6 +3,7 @@
 
 mod blockers;
 mod foreign_keys;
+mod in_place;
 mod leadership;
 mod lost;
 mod rebuild;
@@ -20,15 +21,14 @@ use rqchart::internal::views::ObjectExt as _;
 use serde_json::json;
 
 use crate::connect::release::Release;
-use crate::error::{Error, ErrorKind, Result};
-use crate::judge::change::ids::{DATA_NOT_SAVED, SNAPSHOT_NOT_CHECKED};
+use crate::error::{Error, ErrorKind, Result, answered};
+use crate::judge::change::ids::SNAPSHOT_NOT_CHECKED;
 use crate::judge::comparison::Comparison;
-use crate::judge::diagnosis::diagnose;
+use crate::judge::diagnosis::InPlace;
 use crate::judge::recovery::{self, Action, Recovery};
 use crate::judge::{outage, spare};
-use crate::observe::copies::Copies;
 use crate::observe::gather::LiveObservation;
-use crate::observe::observation::{DIFFERS_AGAIN, Observation, RECOVERING};
+use crate::observe::observation::{DIFFERS_AGAIN, Observation, RECOVERING, SeenPod};
 
 /// How long pods that are starting, or an election, are waited for before a decision.
 const SETTLING: Duration = Duration::from_secs(20);
@@ -36,7 +36,7 @@ const SETTLING: Duration = Duration::from_secs(20);
 impl Release {
     /// Proposes how a cluster without a quorum gets one again, or to start the pods that wait behind one that is down.
     /// `survivor` chooses among pods whose logs are equally new. If a member can't get its rows from the leader, it proposes
-    /// another leader.
+    /// another leader. For damaged data, it proposes the repair that needs no new disk, if the diagnosis has one.
     ///
     /// # Errors
     /// If no pod waits and there is a leader, if the quorum can return by itself, or if a pod that doesn't answer may have newer rows.
@@ -50,7 +50,7 @@ impl Release {
             let member = recovery::needs_other_leader(&current.seen).filter(|_| survivor.is_none() && !starts_pods);
             match member.map(|pod| pod.name.clone()) {
                 Some(member) => Box::pin(self.propose_other_leader(current, &member)).await,
-                None if survivor.is_none() => Ok(Box::pin(avoid_damaged_survivor(&current, proposal?)).await),
+                None if survivor.is_none() => self.consider_damage(current, proposal).boxed().await,
                 None => proposal,
             }
         };
@@ -66,6 +66,25 @@ impl Release {
             recovery.notes.extend(Box::pin(self.warn_of_shared_upload()).await?);
         }
         Ok(recovery)
+    }
+
+    /// Examines the disks if damage may be the reason for a refusal, and before one pod gives its rows to all.
+    async fn consider_damage(&self, current: LiveObservation, usual: Result<Recovery>) -> Result<Recovery> {
+        let needs_examination = match (&usual, current.leader()) {
+            // The new disk of an unfinished rebuild may wait for a snapshot that the leader can't send.
+            (Ok(Recovery { action: Action::Finish, .. }), _) => {
+                current.seen.pods.iter().any(|pod| current.seen.is_behind(pod))
+            }
+            (Ok(recovery), _) => matches!(recovery.action, Action::Survive { .. }),
+            (Err(_), Ok((leader, _))) => {
+                leader.access.login("backup").is_ok() && current.seen.sets[0].recovering.is_none()
+            }
+            (Err(_), Err(_)) => current.seen.pods.iter().any(SeenPod::cannot_open_data),
+        };
+        if !needs_examination {
+            return usual;
+        }
+        recovery::follow_diagnosis(&self.examine(current).await?.diagnosis(), usual)
     }
 
     /// Proposes to replace the disk of a pod, so that it gets all rows from the others.
@@ -86,10 +105,10 @@ impl Release {
         if recovery::is_rebuilt(&examination.diagnosis(), pod) {
             return Box::pin(self.prepare_recovery(None)).await;
         }
-        if examination.diagnosis().is_right(pod) {
+        if examination.diagnosis().is_trusted(pod) {
             self.check_snapshot_of(&mut examination, pod).await; // it may be the reason
         }
-        self.check_sources(&mut examination, Some(pod)).await;
+        self.finish_examination(&mut examination, Some(pod)).await;
         self.check_snapshot_risk(recovery::rebuild(&examination.diagnosis(), pod)?)
     }
 
@@ -112,7 +131,7 @@ impl Release {
             return recovery::propose_move(&current.seen, plan, None);
         }
         let mut examination = self.examine_databases(current).await?;
-        self.check_sources(&mut examination, Some(pod)).await;
+        self.finish_examination(&mut examination, Some(pod)).await;
         self.check_snapshot_risk(recovery::propose_move(
             &examination.current.seen,
             plan,
@@ -131,8 +150,8 @@ impl Release {
     /// Makes a repair, waits until the pods are members, and checks and compares their rows. Pods that stay down for another
     /// reason, such as a dead node, are listed as not compared. If more pods need a repair, the result has the next one.
     ///
-    /// A rebuild first saves the pod's data in a new file, if it answers, and also if that data is damaged. Without a leader, the
-    /// newest database is saved there.
+    /// A rebuild first saves the pod's database in a new file, if it answers, and also if it is damaged. Without a leader, the
+    /// newest database is saved there. Each disk that the repair empties or changes is saved beside that file, as a tar archive.
     ///
     /// If this is interrupted, no data is lost, and a second run finishes the work.
     ///
@@ -179,13 +198,19 @@ impl Release {
             Action::Lead(source) => self.transfer_leadership(source).await?,
             Action::Start(_) => self.save_before_repair(save_as).await?,
             Action::GiveUp(loss) => self.give_up(loss, save_as).await?,
-            Action::Move(plan, refill) => self.relocate(plan, refill.as_ref()).await?,
+            Action::Move(plan, refill) => self.relocate(plan, refill.as_ref(), save_as).await?,
+            Action::Repair(InPlace::StartFromSnapshot, pod) => self.start_from_snapshot(pod, save_as).boxed().await?,
+            Action::Repair(InPlace::Reindex, _) => self.reindex(save_as).boxed().await?,
+            Action::GiveRestoreUp => self.give_restore_up(save_as).boxed().await?,
             Action::Finish => {}
         }
         self.restart_outsiders().await?;
         self.options.step("Waiting for all pods");
         let current = self.wait_for(|seen| recovery::check_done(seen, action)).await?;
-        current.leader().map_err(|error| error.after("this step is done, but it wasn't enough"))?;
+        // The examination after these names the next step.
+        if !matches!(action, Action::Repair(..) | Action::GiveRestoreUp) {
+            current.leader().map_err(|error| error.after("this step is done, but it wasn't enough"))?;
+        }
         if matches!(action, Action::Survive { .. } | Action::GiveUp(_) | Action::Finish) {
             Box::pin(self.report_foreign_keys(&current)).await;
         }
@@ -196,7 +221,7 @@ impl Release {
     /// `current` is from before the note of the repair was removed.
     async fn compare_after(&self, recovery: &Recovery, current: LiveObservation) -> Result<Comparison> {
         // The repair needs no user who may take backups.
-        if let Err(error) = current.leader()?.0.access.login("backup") {
+        if let Some(Err(error)) = current.leader().ok().map(|(leader, _)| leader.access.login("backup")) {
             return Ok(Comparison::impossible(&current.seen, &error));
         }
         let may_have_rebuilt = !matches!(recovery.action, Action::Survive { .. } | Action::GiveUp(_));
@@ -205,10 +230,24 @@ impl Release {
         for pod in &recovery.suspects {
             self.check_snapshot_of(&mut examination, pod).await;
         }
-        let differs_again = rebuilt.filter(|pod| examination.diagnosis().is_outvoted(pod));
+        let differs_again = rebuilt.filter(|pod| examination.diagnosis().has_other_rows(pod));
         self.note_second_difference(&mut examination.current.seen, differs_again).await?;
-        self.check_sources(&mut examination, None).await;
-        Ok(Comparison::new(&examination.diagnosis()))
+        let tried = match &recovery.action {
+            Action::Repair(repair, pod) => Some((*repair, pod.as_str())),
+            _ => None,
+        };
+        self.note_result(&mut examination, tried).await?;
+        self.finish_examination(&mut examination, None).await;
+        let diagnosis = examination.diagnosis();
+        if let Some((leader, state)) = diagnosis.seen.leader()
+            && state.uploads
+            && diagnosis.is_trusted(&leader.name)
+            && let Err(error) = answered(self.start_upload().boxed().await)?
+        {
+            self.options
+                .warn(&format!("the repaired database is uploaded only after the next write: {}", error.reason()));
+        }
+        Ok(Comparison::new(&diagnosis))
     }
 
     /// Waits until a check passes, and meanwhile starts the pods that wait for their turn.
@@ -224,22 +263,18 @@ impl Release {
         self.options.retry(attempt).await
     }
 
-    /// Saves the newest database if there is no leader.
+    /// Saves the newest database if there is no leader. A failure is only a warning, because no disk changes without its archive.
     async fn save_before_repair(&self, file: &Path) -> Result<()> {
         let current = self.observe().await?;
         let Some((pod, state)) = outage::newest(&current.seen).filter(|_| current.seen.leader().is_none()) else {
             return Ok(());
         };
         self.options.step(&format!("Saving the data of {} in {}", pod.name, file.display()));
-        let saved = match self.save_follower(&current, pod, state, file).await {
-            Ok(copy) => {
-                copy.gaps.iter().for_each(|gap| self.options.step(&format!("  {gap}")));
-                Ok(())
-            }
-            Err(error) if error.is_damage() => self.save_all_copies(file, false).boxed().await.map(drop),
-            Err(error) => Err(error),
-        };
-        saved.or_else(|error| self.options.accept_risk(DATA_NOT_SAVED, &format!("no backup was saved: {error}")))
+        match answered(self.save_follower(&current, pod, state, file).await)? {
+            Ok(copy) => copy.gaps.iter().for_each(|gap| self.options.step(&format!("  {gap}"))),
+            Err(error) => self.options.warn(&format!("that file isn't written: {}", error.reason())),
+        }
+        Ok(())
     }
 
     /// Notes on the StatefulSet that a rebuild hasn't helped a pod, so that `status` doesn't advise another. `None` removes the note.
@@ -257,13 +292,4 @@ impl Release {
         let patch = json!({ "metadata": { "annotations": { RECOVERING: pod } } });
         self.patch_set(&self.voters().name, &patch).await
     }
-}
-
-/// Lets the pods check their databases before one of them gives its rows to all.
-async fn avoid_damaged_survivor(current: &LiveObservation, proposal: Recovery) -> Recovery {
-    if !matches!(proposal.action, Action::Survive { .. }) {
-        return proposal;
-    }
-    let copies = Copies::ask_pods(current).await;
-    recovery::prefer_intact_survivor(&diagnose(&current.seen, &copies), proposal)
 }

@@ -15,17 +15,17 @@ use futures_util::FutureExt as _;
 
 use crate::act::backup::new_part;
 use crate::act::clients::Position;
+use crate::act::examine::Examination;
+use crate::act::save_disks::reachable_disks;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Node, NodeState};
-use crate::error::{Error, Result, permitted};
+use crate::error::{Error, Result, answered, permitted};
 use crate::judge::change::backups::backup_job;
 use crate::judge::change::ids::CLIENTS_NOT_KEPT_AWAY;
 use crate::judge::change::resume::end_wait;
-use crate::judge::diagnosis::diagnose;
 use crate::judge::room;
 use crate::observe::backup_file::{self, Checked, Source};
 use crate::observe::content::Content;
-use crate::observe::copies::Copies;
 use crate::observe::gather::{Depth, LiveObservation};
 use crate::observe::observation::SeenPod;
 use crate::observe::page_hash::PageHash;
@@ -56,9 +56,11 @@ pub struct Restore {
     /// How many pods must send their whole database for the comparison after the load. That is none, unless the user lacks the
     /// RBAC permission `pods/exec`.
     pub pods_to_download: u64,
-    /// Whether a pod has found its database damaged. The leader's may then not be the one to save.
+    /// Whether a pod is damaged or has other rows. The leader's database may then not be the one to save.
     has_damage: bool,
-    /// A pod that can't open its data, so that it won't get the backup.
+    /// The pods whose whole disks are saved, because no intact quorum is known to have their rows.
+    disks_to_save: Vec<String>,
+    /// A pod that won't get the backup, because it needs a new disk.
     broken_pod: Option<String>,
     file: Checked,
     /// The hash of the pages that were checked.
@@ -74,7 +76,36 @@ impl Release {
     /// [`Options::allow`](crate::Options::allow) has the id in the error.
     pub async fn prepare_restore(&self, source: Source<'_>) -> Result<Restore> {
         let restore = self.prepare_load(source).await?;
-        Box::pin(self.check_services_can_close()).await.map(|()| restore)
+        Box::pin(self.check_services_can_close()).await?;
+        // Now, so that clients don't wait for it.
+        let examination = self.examine(self.observe_with_faults().await?).boxed().await?;
+        Ok(self.add_diagnosis(restore, &examination))
+    }
+
+    /// Warns of damage and of the rows that the backup lacks, and notes what must be saved.
+    fn add_diagnosis(&self, restore: Restore, examination: &Examination) -> Restore {
+        let diagnosis = examination.diagnosis();
+        diagnosis.evidence().iter().for_each(|sentence| self.options.warn(sentence));
+        if let Some((pod, present)) = diagnosis.largest_database().and_then(|it| Some((&it.pod, it.content.as_ref()?)))
+        {
+            let tables = present.surplus_over(&restore.content).map(|(table, rows)| format!("{rows} in {table:?}"));
+            let tables: Vec<_> = tables.collect();
+            if !tables.is_empty() {
+                self.options.warn(&format!(
+                    "{} lacks at least these rows of {pod}: {}",
+                    restore.name,
+                    tables.join(", ")
+                ));
+            }
+        }
+        let mut disks_to_save = reachable_disks(diagnosis.seen);
+        disks_to_save.retain(|pod| !diagnosis.is_redundant(pod));
+        let has_damage = !diagnosis.pods_to_repair().is_empty();
+        // The pods that an unfinished restore has scaled away return after the load, and get its rows.
+        if has_damage && diagnosis.seen.sets[0].replicas_before_restore.is_some() {
+            disks_to_save.extend_from_slice(&diagnosis.seen.kept_claims);
+        }
+        Restore { has_damage, disks_to_save, ..restore }
     }
 
     /// Like [`prepare_restore`](Self::prepare_restore), for a load that is refused if clients have written.
@@ -93,28 +124,41 @@ impl Release {
     pub(crate) async fn prepare_start_over(&self, source: Source<'_>) -> Result<Restore> {
         let (name, file, content) = self.fetch_backup(source).await?;
         Box::pin(self.check_services_can_close()).await?;
-        let Some(current) = Box::pin(self.observe_if_stuck()).await? else {
-            return self.prepare_checked(name, file, content).await;
+        let (examination, is_stuck) = self.examine_for_start_over().boxed().await?;
+        let current = &examination.current;
+        let restore = if is_stuck {
+            Restore {
+                replaced_bytes: room::database_bytes(&current.seen),
+                scales_in: needs_scale_in(&current.seen, content.bytes),
+                starts_over: true,
+                ..self.new_restore(name, file, content, current).await?
+            }
+        } else {
+            self.prepare_checked(name, file, content).await?
         };
-        let (pages, scales_in) =
-            (PageHash::read_file(file.path()).await?, needs_scale_in(&current.seen, content.bytes));
-        let replaced_bytes = room::database_bytes(&current.seen);
-        let pods_to_download = self.pods_to_download(&current).await;
-        // A busy pod can't be checked, but has the newest rows.
-        let is_broken = current.seen.pods.iter().any(SeenPod::cannot_open_data) && current.busy_node().is_none();
-        let has_damage = is_broken || current.seen.leader().is_some();
+        Ok(self.add_diagnosis(restore, &examination))
+    }
+
+    async fn new_restore(
+        &self,
+        name: String,
+        file: Checked,
+        content: Content,
+        current: &LiveObservation,
+    ) -> Result<Restore> {
         Ok(Restore {
             name,
             content,
-            replaced_bytes,
-            scales_in,
-            pods_to_download,
+            replaced_bytes: 0,
+            scales_in: false,
             starts_empty: false,
-            starts_over: true,
-            has_damage,
+            starts_over: false,
+            has_damage: false,
+            disks_to_save: Vec::new(),
             broken_pod: None,
+            pods_to_download: self.pods_to_download(current).await,
+            pages: PageHash::read_file(file.path()).await?,
             file,
-            pages,
         })
     }
 
@@ -202,20 +246,8 @@ impl Release {
     }
 
     pub(super) async fn prepare_checked(&self, name: String, file: Checked, content: Content) -> Result<Restore> {
-        let (pages, current) = tokio::try_join!(PageHash::read_file(file.path()), self.observe_before_restore())?;
-        let restore = Restore {
-            name,
-            content,
-            replaced_bytes: 0,
-            scales_in: false,
-            starts_empty: false,
-            starts_over: false,
-            has_damage: false,
-            broken_pod: None,
-            pods_to_download: self.pods_to_download(&current).await,
-            file,
-            pages,
-        };
+        let current = self.observe_before_restore().await?;
+        let restore = self.new_restore(name, file, content, &current).await?;
         if current.seen.only_pod_if_damaged().is_some() {
             return Ok(Restore { starts_empty: true, ..restore });
         }
@@ -231,23 +263,15 @@ impl Release {
                 self.commands().status()
             ));
         }
-        let broken_pod = current.seen.pods.iter().find(|pod| pod.cannot_open_data()).map(|pod| pod.name.clone());
+        let broken_pod = current.seen.pods.iter().find(|pod| pod.needs_repair()).map(|pod| pod.name.clone());
         if let Some(pod) = broken_pod.as_ref().filter(|_| scales_in) {
             let rows = self.commands().status_rows();
             return Err(Error::refused(format!(
-                "{pod} can't open its data, and a backup of this size needs all pods. This names the way out: {rows}"
+                "{pod} needs a repair, and a backup of this size needs all pods. This names the way out: {rows}"
             )));
         }
-        // Now, so that clients don't wait for it.
-        self.options.step("Checking the database of each pod");
-        let (content, copies) =
-            tokio::join!(restore.content.clone().for_node(leader), Copies::ask_pods(&current).boxed());
-        let damage = diagnose(&current.seen, &copies).evidence();
-        for sentence in &damage {
-            self.options.warn(sentence);
-        }
-        let (has_damage, replaced_bytes) = (!damage.is_empty(), state.database_bytes);
-        Ok(Restore { content, replaced_bytes, scales_in, has_damage, broken_pod, ..restore })
+        let content = restore.content.clone().for_node(leader).await;
+        Ok(Restore { content, replaced_bytes: state.database_bytes, scales_in, broken_pod, ..restore })
     }
 
     async fn observe_before_restore(&self) -> Result<LiveObservation> {
@@ -255,7 +279,9 @@ impl Release {
         let attempt = || async {
             let current = self.observe_at(Depth::AllDisks).await?.reached()?;
             if current.seen.only_pod_if_damaged().is_none() {
-                current.leader()?;
+                let is_broken = current.seen.pods.iter().any(SeenPod::cannot_open_data);
+                let advice = format!("This names the repair: {}", self.commands().status_rows());
+                current.leader().map_err(|error| if is_broken { error.and(&advice) } else { error })?;
             }
             Ok(current)
         };
@@ -265,8 +291,9 @@ impl Release {
     /// Saves the present data in a new file, replaces it on all nodes, and compares each node with the backup. Returns what was saved.
     /// That has 0 bytes, and there is no file, if a pod that [starts empty](Restore::starts_empty) had no database.
     ///
-    /// If pods are damaged, the file gets an intact copy, or else a damaged one. Copies that may have other rows are saved beside it,
-    /// and steps of the progress name them.
+    /// If pods are damaged, the file gets an intact source, or else a damaged database. Each disk that may have other rows is saved
+    /// beside it as a tar archive, and steps of the progress name those. If that fails, the restore needs `data-not-saved` in
+    /// [`Options::allow`](crate::Options::allow).
     ///
     /// The Services for clients are closed meanwhile, and the pods restart if clients go on writing. If that doesn't stop them,
     /// the restore needs `clients-not-kept-away` in [`Options::allow`](crate::Options::allow). Their writes are then saved in a second
@@ -297,9 +324,16 @@ impl Release {
         new_part(save_as)?; // before any client is locked out
         let has_leader =
             !restore.starts_empty && (!restore.starts_over || self.observe().await?.seen.leader().is_some());
+        let save_disks = || async {
+            if restore.disks_to_save.is_empty() {
+                return Ok(());
+            }
+            self.save_disks(&self.observe_with_faults().await?, &restore.disks_to_save, save_as).await
+        };
+        // A restart can change a damaged disk, so that is saved before it, and again with the last writes.
         if !has_leader {
             self.close_services().await?;
-        } else if !self.keep_clients_away().await? {
+        } else if !self.keep_clients_away_with(save_disks().boxed()).await? {
             self.options.accept_risk(CLIENTS_NOT_KEPT_AWAY, "clients are still writing, and can't be kept away")?;
         }
         self.options.step(&format!("Saving the present data in {}", save_as.display()));
@@ -309,6 +343,7 @@ impl Release {
         } else if restore.starts_over {
             Box::pin(self.start_over(restore, save_as)).await?
         } else {
+            save_disks().boxed().await?;
             Box::pin(self.save_replaced(restore, save_as, self.back_up_leader(save_as))).await?
         };
         let work = async {
@@ -336,7 +371,19 @@ impl Release {
                 saved => return saved,
             }
         }
-        self.save_all_copies(file, restore.starts_over).boxed().await
+        if restore.disks_to_save.is_empty() && !restore.starts_over {
+            let current = self.observe_with_faults().await?;
+            self.save_disks(&current, &reachable_disks(&current.seen), file).await?;
+        }
+        self.save_beside_archives(file).await
+    }
+
+    /// Saves the best rows in a file that can be restored. The archives of the disks have them, too, so a failure is only a warning.
+    async fn save_beside_archives(&self, file: &Path) -> Result<Content> {
+        Ok(answered(self.save_best_effort(file).boxed().await)?.unwrap_or_else(|error| {
+            self.options.warn(&format!("{} isn't written: {}", file.display(), error.reason()));
+            Content::default()
+        }))
     }
 
     /// Saves the database in a file if clients have changed it since a position, at which it had a known content.
@@ -365,7 +412,7 @@ impl Release {
         file: &Path,
     ) -> Result<bool> {
         match self.save_if_newer(leader, known, file).await {
-            Err(error) if error.is_damage() => self.save_all_copies(file, false).boxed().await.map(|_| true),
+            Err(error) if error.is_damage() => self.save_best_effort(file).boxed().await.map(|saved| saved.bytes > 0),
             result => result,
         }
     }

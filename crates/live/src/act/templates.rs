@@ -26,6 +26,17 @@ pub(crate) fn new_pod(set: &Manifest, template: &Value, revision: &str, ordinal:
     json!({ "metadata": metadata, "spec": spec })
 }
 
+/// Returns a pod with one container. It has the security settings of the database, so that the same policies admit it.
+pub(crate) fn helper_pod(set: &Manifest, name_prefix: &str, container: Value) -> Value {
+    let mut spec = json!({ "restartPolicy": "Never", "automountServiceAccountToken": false });
+    spec["containers"] = Value::Array(vec![container]);
+    for field in ["securityContext", "serviceAccountName", "imagePullSecrets", "tolerations"] {
+        spec[field] = set.as_set().template().spec()[field].clone();
+    }
+    let metadata = json!({ "generateName": name_prefix, "ownerReferences": [owner_reference(set, false)] });
+    json!({ "metadata": metadata, "spec": spec })
+}
+
 pub(crate) fn new_claim(set: &Manifest, template: &Value, pod: &str) -> Value {
     let mut metadata = template["metadata"].clone();
     metadata["name"] = json!(claim_name(template, pod));

@@ -7,7 +7,7 @@ use crate::judge::diagnosis::{Diagnosis, Remedy};
 use crate::judge::problems::Problem;
 use crate::observe::copies::SeenCopy;
 use crate::observe::integrity::Integrity;
-use crate::observe::observation::{Observation, SeenPod};
+use crate::observe::observation::Observation;
 use crate::observe::rows::TableDifference;
 use crate::observe::stored_snapshot::Snapshot;
 
@@ -61,7 +61,7 @@ pub struct NotCompared {
     pub reason: String,
 }
 
-/// The state of a pod's database, and of its stored snapshot if that was checked.
+/// The state of a pod's database, and of its stored snapshot and its Raft log if those were checked.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 struct CopyState {
     pod: String,
@@ -69,6 +69,8 @@ struct CopyState {
     database: State,
     #[serde(skip_serializing_if = "Option::is_none")]
     snapshot: Option<State>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    log: Option<State>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -96,24 +98,33 @@ impl From<&SeenCopy> for CopyState {
             Snapshot::OutOfReach(reason) => Some(State::Unknown(reason.clone())),
             Snapshot::Checked(integrity) => Some(integrity.into()),
         };
-        Self { pod: copy.pod.clone(), database: (&copy.database).into(), snapshot }
+        Self {
+            pod: copy.pod.clone(),
+            database: (&copy.database).into(),
+            snapshot,
+            log: copy.log.as_ref().map(State::from),
+        }
     }
 }
 
 impl Comparison {
     pub(crate) fn new(diagnosis: &Diagnosis<'_>) -> Self {
         let Diagnosis { seen, copies, .. } = diagnosis;
-        let (reference, wrong) = (diagnosis.reference().unwrap_or_default(), diagnosis.wrong());
+        let (reference, to_repair) = (diagnosis.reference().unwrap_or_default(), diagnosis.pods_to_repair());
         let is_blocked = matches!(diagnosis.remedy, Remedy::Wait(_));
         let mut comparison = Self { problem: Problem::from_diagnosis(diagnosis), is_blocked, ..Self::default() };
         for copy @ SeenCopy { pod, database, not_compared, .. } in &copies.pods {
-            let is_damaged = database.is_damaged() && seen.pod(pod).is_some_and(SeenPod::has_data);
+            let Some(wanted) = seen.pod(pod) else {
+                comparison.copies.extend(copy.is_downloaded.then(|| copy.into()));
+                continue;
+            };
+            let is_damaged = database.is_damaged() && wanted.has_data();
             match not_compared.clone().filter(|_| !is_damaged) {
                 Some(reason) => comparison.not_compared.push(NotCompared { pod: pod.clone(), reason }),
                 None if !is_damaged && copies.groups.are_equal(pod, reference) => comparison.equal.push(pod.clone()),
                 None => {
                     let helps = matches!(diagnosis.remedy, Remedy::Rebuild(_))
-                        && wrong.contains(&pod.as_str())
+                        && to_repair.contains(&pod.as_str())
                         && diagnosis.check_deletion(pod).is_ok();
                     let repair = helps.then(|| seen.commands.rebuild(pod));
                     let tables = copies.groups.gap(pod, reference).unwrap_or_default().tables;
@@ -124,7 +135,7 @@ impl Comparison {
         }
         comparison.equal.sort();
         if let Some((_, leader)) = seen.leader() {
-            let right = leader.voters().filter(|voter| diagnosis.is_right(&voter.id));
+            let right = leader.voters().filter(|voter| diagnosis.is_trusted(&voter.id));
             comparison.margin = right.count().saturating_sub(leader.majority());
         }
         comparison

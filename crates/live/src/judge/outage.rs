@@ -31,10 +31,16 @@ pub(crate) fn newest(seen: &Observation) -> Option<(&SeenPod, &NodeState)> {
     with_data.min_by_key(|(pod, state)| (std::cmp::Reverse(state.last_entry), !pod.may_vote))
 }
 
-/// Returns whether a pod doesn't answer, although its disk may have data.
+/// Returns whether a pod doesn't answer, although it may return with its data.
 pub(crate) fn is_silent(seen: &Observation, pod: &str) -> bool {
     let is_kept = || seen.kept_claims.iter().any(|kept| kept == pod);
-    seen.pod(pod).map_or_else(is_kept, |pod| pod.state.is_none() && pod.has_volume)
+    seen.pod(pod).map_or_else(is_kept, |pod| pod.state.is_none() && pod.has_volume && !pod.cannot_open_data())
+}
+
+/// Completes "the data of" for the pods of [`Outage::LostDisks`].
+pub(crate) fn describe_loss(seen: &Observation, pods: &[String]) -> String {
+    let is_broken = pods.iter().any(|pod| seen.pod(pod).is_some_and(SeenPod::cannot_open_data));
+    format!("{} {}", pods.join(", "), if is_broken { "is lost or can't be opened" } else { "is lost" })
 }
 
 /// The observation must have no leader.

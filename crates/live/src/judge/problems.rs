@@ -149,6 +149,8 @@ pub enum ProblemKind {
     ForeignKeysDiffer,
     StatisticsDiffer,
     UploadsHeld,
+    AheadOfLeader,
+    DataSetAside,
 }
 
 impl Problem {
@@ -211,6 +213,7 @@ pub(crate) fn find(seen: &Observation, backups: &Backups) -> Vec<Problem> {
     problems.extend(seen.pods.iter().filter_map(|pod| disks::deleted_claim(seen, pod)));
     problems.extend(seen.pods.iter().filter_map(|pod| kube_nodes::threat(seen, pod)));
     problems.extend(disks::small_claims(seen));
+    problems.extend(seen.pods.iter().filter_map(|pod| disks::data_set_aside(seen, pod)));
     problems.extend(backups::find(seen, backups));
     if problems.iter().all(|problem| problem.id != ProblemKind::DiskNearlyFull) {
         problems.extend(capacity::find(seen, backups));
@@ -313,8 +316,12 @@ fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
             (ProblemKind::ScaledInTooFast, message, next)
         }
         Outage::LostDisks(pods) => {
-            let message = format!("the data of {} is lost, and the other voters are no quorum", pods.join(", "));
-            (ProblemKind::DisksLost, message, commands.rqchart("recover", ""))
+            let message =
+                format!("the data of {}, and the other voters are no quorum", outage::describe_loss(seen, &pods));
+            let damage = cause.filter(|cause| cause.id == ProblemKind::DataDamaged);
+            return Some(
+                Problem::error(ProblemKind::DisksLost, message, commands.rqchart("recover", "")).caused_by(damage),
+            );
         }
         Outage::Moved(address) => {
             let message =

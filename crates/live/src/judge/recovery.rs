@@ -2,6 +2,7 @@
 //!
 //! An error of the kind `Failed` is retryable, so the caller observes again for a while.
 
+mod in_place;
 mod lost;
 mod proposal;
 mod rebuild;
@@ -11,14 +12,14 @@ use rqchart_core::internal::rqlited::{Bug, Version};
 
 use crate::connect::rqlite::NodeState;
 use crate::error::{Error, Result};
-use crate::judge::diagnosis::Diagnosis;
 use crate::judge::outage::{self, Outage};
 use crate::judge::placement;
-use crate::observe::observation::{Fault, KubeNode, Observation, SeenPod};
+use crate::observe::observation::{Fault, KubeNode, Observation, Phase, SeenPod};
 use proposal::proposal;
 
 pub use proposal::{DiskState, Recovery};
 
+pub(crate) use in_place::follow_diagnosis;
 pub(crate) use lost::{give_up, without_disks};
 pub(crate) use proposal::{Action, Blocker, Loss, Move, Refill};
 pub(crate) use rebuild::{is_rebuilt, needs_other_leader, other_leader, rebuild};
@@ -66,7 +67,9 @@ fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> 
         };
     }
     let (cause, mut risks) = match outage::explain(seen) {
-        Outage::LostDisks(pods) => (format!("The data of {} is lost.", pods.join(", ")), vec![ROWS_LOST.to_owned()]),
+        Outage::LostDisks(pods) => {
+            (format!("The data of {}.", outage::describe_loss(seen, &pods)), vec![ROWS_LOST.to_owned()])
+        }
         Outage::Moved(address) => {
             let risk = "Rows that were written after the volumes were copied are gone.";
             (format!("The volumes come from a cluster with a member at {address}."), vec![risk.to_owned()])
@@ -101,6 +104,9 @@ fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> 
     risks.extend(
         unknown.iter().map(|pod| format!("{} doesn't answer. Rows that only its disk has are left out.", pod.name)),
     );
+    let broken = seen.pods.iter().filter(|pod| pod.cannot_open_data());
+    risks
+        .extend(broken.map(|pod| format!("{} starts empty. Rows that only it has are then in its archive.", pod.name)));
     risks.extend(survival_risks(seen));
     let name = &survivor.name;
     let (leader, plan) = if survivor.may_vote {
@@ -113,23 +119,12 @@ fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> 
         (empty, format!("{name} has the newest log, but never votes. {copied}"))
     };
     let action = Action::Survive { survivor: name.clone(), leader: leader.clone() };
-    Ok(proposal(seen, format!("{cause} {plan}, and the other pods join it. No disk is deleted."), risks, action))
-}
-
-/// Replaces a damaged survivor by a pod whose log is equally new. If there is none, the proposal gets the damage as a risk.
-pub(crate) fn prefer_intact_survivor(diagnosis: &Diagnosis<'_>, mut recovery: Recovery) -> Recovery {
-    let Action::Survive { survivor, .. } = &recovery.action else { return recovery };
-    if !diagnosis.copies.get(survivor).is_some_and(|copy| copy.database.is_damaged()) {
-        return recovery;
-    }
-    if let Some(other) = diagnosis.origins().iter().find_map(|it| propose(diagnosis.seen, Some(it.pod())).ok()) {
-        return other;
-    }
-    recovery.risks.extend(diagnosis.evidence());
-    recovery
-        .risks
-        .push(format!("The other pods can get the damage of {survivor}. Their data is saved in files first."));
-    recovery
+    Ok(proposal(
+        seen,
+        format!("{cause} {plan}, and the other pods join it. No disk is deleted, and each is saved first."),
+        risks,
+        action,
+    ))
 }
 
 /// rqlited fails at each start if it is to recover such a log. `way_out` is a command.
@@ -188,16 +183,21 @@ fn silent(seen: &Observation, pods: &[String]) -> Error {
 
 /// Checks that a repair has done all that it can. Pods with a problem that it doesn't repair aren't waited for.
 pub(crate) fn check_done(seen: &Observation, action: &Action) -> Result<()> {
+    match action {
+        Action::Repair(_, pod) => return check_settled(seen, |other| other.name == *pod),
+        Action::GiveRestoreUp => return check_settled(seen, |_| true),
+        _ => {}
+    }
     let is_repaired = |pod: &SeenPod| seen.sets[0].recovering.as_ref() == Some(&pod.name);
     let is_needed = |pod: &SeenPod| match action {
         Action::Move(plan, _) => plan.pod == pod.name,
         Action::Start(_) | Action::GiveUp(_) => {
-            let has_bad_disk = matches!(pod.fault, Some(Fault::FullDisk | Fault::DamagedData));
+            let has_bad_disk = matches!(pod.fault, Some(Fault::FullDisk | Fault::CannotOpenData(_)));
             let is_other = matches!(action, Action::Start(pods) if !pods.contains(&pod.name));
             !(has_bad_disk || placement::is_stranded(seen, pod) || is_other && placement::is_stuck(seen, pod))
         }
         Action::Finish if pod.fault == Some(Fault::FullDisk) => false,
-        Action::Finish | Action::Rebuild(..) | Action::Lead(_) if pod.cannot_open_data() && !is_repaired(pod) => false,
+        Action::Finish | Action::Rebuild(..) | Action::Lead(_) if pod.needs_repair() && !is_repaired(pod) => false,
         _ => seen.dead_home_of(pod).is_none(),
     };
     if seen.leaders().count() == 0 {
@@ -213,6 +213,15 @@ pub(crate) fn check_done(seen: &Observation, action: &Action) -> Result<()> {
     }
     seen.check_joined(|pod| pod.state.is_none() && is_needed(pod))?;
     seen.check_joined(is_needed)
+}
+
+/// Checks that some pods work, or have come as far as they can: they have failed again, or too many others have.
+fn check_settled(seen: &Observation, is_changed: impl Fn(&SeenPod) -> bool) -> Result<()> {
+    let lacks_quorum = seen.leaders().next().is_none()
+        && seen.pods.iter().any(|pod| !is_changed(pod) && pod.state.is_none() || pod.cannot_open_data())
+        && !matches!(outage::explain(seen), Outage::NoElection | Outage::SilentLeader(_));
+    let has_failed = |pod: &SeenPod| pod.cannot_open_data() && pod.phase == Phase::Failing || pod.is_ahead_of_leader;
+    seen.check_joined(|pod| is_changed(pod) && !has_failed(pod) && !(lacks_quorum && pod.state.is_some()))
 }
 
 #[cfg(test)]

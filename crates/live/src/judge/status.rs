@@ -129,7 +129,9 @@ impl Status {
         if !diagnosis.is_error {
             return self.problems.push(diagnosis);
         }
-        let is_guess = |it: &mut Problem| matches!(it.id, ProblemKind::DataDamaged | ProblemKind::CannotCatchUp);
+        let is_guess = |it: &mut Problem| {
+            matches!(it.id, ProblemKind::DataDamaged | ProblemKind::CannotCatchUp | ProblemKind::AheadOfLeader)
+        };
         let guesses: Vec<_> = self.problems.extract_if(.., is_guess).collect();
         for effect in self.problems.iter_mut().filter(|it| guesses.iter().any(|guess| guess.next == it.next)) {
             effect.next.clone_from(&diagnosis.next);

@@ -2,6 +2,7 @@
 
 mod check;
 mod hazards;
+pub(crate) mod indexes;
 mod needs;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -90,9 +91,17 @@ impl BadFile {
 
 /// Returns the finding for an error of SQLite. Fails if the cause is on this machine.
 fn finding_of(error: &rusqlite::Error) -> Result<Finding, BadFile> {
+    if has_local_cause(error) {
+        Err(BadFile::unreadable(error))
+    } else {
+        Ok(Finding::Damage(describe(&error.to_string())))
+    }
+}
+
+/// Whether this machine is the cause of an error of SQLite, and not the file.
+pub(super) fn has_local_cause(error: &rusqlite::Error) -> bool {
     let message = error.to_string();
-    let is_local = ["disk I/O error", "disk is full", "out of memory"].iter().any(|text| message.contains(text));
-    if is_local { Err(BadFile::unreadable(error)) } else { Ok(Finding::Damage(describe(&message))) }
+    ["disk I/O error", "disk is full", "out of memory"].iter().any(|text| message.contains(text))
 }
 
 impl Examined {
@@ -141,6 +150,19 @@ impl Content {
     /// Whether all rows of a table were counted, or it is known not to exist.
     pub(crate) fn is_counted(&self, name: &str) -> bool {
         self.table(name).or(self.table(SCHEMA)).is_some_and(|table| !table.is_partial)
+    }
+
+    /// Whether it has a table, and each row could be read.
+    pub(crate) fn is_whole(&self) -> bool {
+        !self.tables.is_empty() && self.tables.values().chain(self.internal.values()).all(|table| !table.is_partial)
+    }
+
+    /// Returns the tables that have more rows than in another content, with that difference.
+    pub(crate) fn surplus_over<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = (&'a str, u64)> {
+        self.tables.iter().filter_map(|(name, table)| {
+            let surplus = table.rows.saturating_sub(other.table(name).map_or(0, |table| table.rows));
+            (surplus > 0).then_some((name.as_str(), surplus))
+        })
     }
 
     /// Whether it has a table with more rows than another content, as far as its rows can be counted. An empty database is intact,
@@ -302,6 +324,14 @@ fn add_rows(database: &Connection, query: &str, table: &mut Table) -> rusqlite::
         table.checksum = table.checksum.wrapping_add(XxHash3_128::oneshot(&record));
     }
     Ok(())
+}
+
+#[cfg(test)]
+impl Content {
+    /// Returns the content of a file with one table.
+    pub(crate) fn with_rows(rows: u64) -> Self {
+        Self { tables: [("t".to_owned(), Table { rows, ..Table::default() })].into(), ..Self::default() }
+    }
 }
 
 #[cfg(test)]

@@ -36,6 +36,21 @@ const EARLY_ERRORS: [&str; 17] = [
 const NO_DATA: &str = "start.sh: no data here";
 /// What it logs instead if not even its placeholder can run.
 const NO_PLACEHOLDER: &str = "start.sh: rqlited does not start here";
+/// What start.sh logs if it refuses to start a new cluster on a disk with rows.
+const NO_LOG: &str = "start.sh: this disk has rows, but no Raft log";
+/// What rqlited logs before it reads its Raft log, its snapshots and its database.
+const OPENS_DATA: &str = "opening store with node ID";
+/// Parts of last words that name another cause than the data, although they come after [`OPENS_DATA`].
+const OTHER_CAUSES: [&str; 8] = [
+    "permission denied",
+    "read-only file system",
+    "clustering failure",
+    "auto-backup",
+    "failed to register",
+    "extension",
+    ".so:",
+    "rqlite server stopped",
+];
 /// Go's exit code after a signal or a panic.
 const CRASH: u64 = 2;
 /// A fault this near to the stack pointer is in the guard page of the stack.
@@ -64,6 +79,11 @@ pub(crate) fn has_crashed(status: ContainerStatus<'_>) -> bool {
 /// Whether a container has ended last by an error of its own, and wasn't stopped or killed. Only then its log says why.
 pub(super) fn has_ended_itself(status: ContainerStatus<'_>) -> bool {
     last_exit(status)["exitCode"].as_u64().is_some_and(|code| (1..128).contains(&code))
+}
+
+/// Whether the end of a log can be the reason for the last exit. After a crash, a log without Go's report is of the next container.
+pub(super) fn explains_exit(log: &str, status: ContainerStatus<'_>) -> bool {
+    has_ended_itself(status) && (!has_crashed(status) || ends_with(log, &LAST_WORDS))
 }
 
 /// Whether a running container has had a predecessor, and hasn't run for long.
@@ -104,7 +124,7 @@ pub(super) fn database_bytes(log: &str) -> Option<u64> {
 pub(super) fn has_started_empty(log: &str) -> bool {
     let is_logged = |text: &&str| log.contains(text);
     [NO_DATA, NO_PLACEHOLDER].iter().any(is_logged)
-        && !["init.sh: the SQL has run", "auto-restored successfully"].iter().any(is_logged)
+        && ![NO_LOG, "init.sh: the SQL has run", "auto-restored successfully"].iter().any(is_logged)
 }
 
 /// Whether a container that has exited has provably left no data: it has started empty, and its last words come from before the
@@ -112,6 +132,17 @@ pub(super) fn has_started_empty(log: &str) -> bool {
 pub(super) fn has_ended_empty(log: &str) -> bool {
     let was_waiting = ends_with(log, &[NO_DATA, "start.sh: restore: "]);
     has_started_empty(log) && (was_waiting || has_early_error(log))
+}
+
+/// Whether rqlited has exited after it had begun to open its data, and neither a signal nor a setting explains that.
+/// No list of the messages about damage would be complete.
+pub(super) fn has_failed_on_data(log: &str) -> bool {
+    let last_words = last_lines(log).pop().unwrap_or_default();
+    let is_signal = last_words.starts_with("SIG");
+    let has_other_cause = is_signal
+        || log.contains(NO_PLACEHOLDER)
+        || OTHER_CAUSES.iter().any(|text| last_words.to_lowercase().contains(text));
+    log.contains(NO_LOG) || log.contains(OPENS_DATA) && !has_other_cause
 }
 
 /// Whether a log shows that its container has exited, by an error at the start or by a crash.
@@ -162,6 +193,16 @@ mod tests {
         {
             let status = json!({ "state": { state: {} }, "lastState": killed });
             assert_eq!(lacks_memory(ContainerStatus(&status), Timestamp::from_second(seconds).unwrap()), expected);
+        }
+    }
+
+    #[test]
+    fn the_log_of_the_next_container_explains_no_crash() {
+        for (code, log, expected) in
+            [(2, "panic: a", true), (2, "visit the console", false), (1, "any words", true), (137, "a", false)]
+        {
+            let status = json!({ "lastState": { "terminated": { "exitCode": code } } });
+            assert_eq!(explains_exit(log, ContainerStatus(&status)), expected, "{code} {log}");
         }
     }
 

@@ -31,6 +31,9 @@ const HEARING: Duration = Duration::from_millis(300);
 /// Below this, `space.sh` doesn't let rqlited run.
 const MIN_FREE_BYTES: u64 = 4 << 20;
 const DISKS: &str = "the disks";
+/// Prints the blocks of the volume, and then each folder with earlier data.
+const MEASURE: &str = r#"stat -f -c '%b %a %S' /rqlite/file &&
+    for it in /rqlite/file/aside-* /rqlite/file/damaged-*; do [ ! -d "$it" ] || echo "$it"; done"#;
 
 /// An observation, and the means to send more requests.
 #[derive(Default)]
@@ -63,10 +66,17 @@ pub(crate) enum Depth {
 
 /// What a detailed observation reads while the pods are asked. Lists are in the order of the pods.
 struct Details {
-    disks: Vec<Result<Option<Disk>>>,
+    disks: Vec<Result<Measurement>>,
     faults: Vec<faults::PodFaults>,
     nodes: Result<Vec<Manifest>>,
     volumes: Result<Vec<Manifest>>,
+}
+
+/// The room on a volume, and its folders with earlier data.
+#[derive(Default)]
+struct Measurement {
+    disk: Option<Disk>,
+    set_aside: Vec<String>,
 }
 
 impl LiveObservation {
@@ -167,6 +177,23 @@ impl LiveObservation {
         self.refusal = refusals.into_iter().next().filter(|_| self.nodes.is_empty());
     }
 
+    /// Marks the followers whose snapshot is beyond the leader's log. The leader is asked again, because it may have answered first.
+    async fn find_pods_ahead(&mut self) {
+        let Ok((leader, state)) = self.leader() else { return };
+        let ahead_of = |leader: &NodeState| {
+            let ahead = self.seen.in_contact().filter(|(_, own)| own.snapshot_index > leader.last_entry.1);
+            ahead.map(|(pod, _)| pod.name.clone()).collect::<Vec<_>>()
+        };
+        if ahead_of(state).is_empty() {
+            return;
+        }
+        let later = tokio::time::timeout(PATIENCE, leader.state().boxed()).await.ok().and_then(Result::ok);
+        let ahead = later.filter(|state| state.is_leader).map_or_default(|state| ahead_of(&state));
+        for pod in &mut self.seen.pods {
+            pod.is_ahead_of_leader = ahead.contains(&pod.name);
+        }
+    }
+
     /// Asks the members whose log ends before the leader's snapshot.
     async fn count_failed_snapshots(&mut self) {
         let Some(index) = self.seen.leader().map(|(_, leader)| leader.snapshot_index) else { return };
@@ -184,7 +211,7 @@ impl LiveObservation {
             of_working_pods.filter_map(|(_, disk)| disk.as_ref().err()).min_by_key(|error| error.is_retryable());
         self.unread.extend(failure.map(|error| (DISKS, error.clone())));
         for ((pod, disk), diagnosis) in self.seen.pods.iter_mut().zip(disks).zip(faults) {
-            pod.disk = disk.unwrap_or_default();
+            Measurement { disk: pod.disk, set_aside: pod.set_aside } = disk.unwrap_or_default();
             let is_full = pod.state.is_none() && pod.disk.is_some_and(|disk| disk.free_bytes < MIN_FREE_BYTES);
             pod.has_never_started |= diagnosis.has_ended_empty;
             pod.fault = diagnosis.fault_of(pod, is_full);
@@ -257,6 +284,16 @@ impl Release {
         self.options.retry(attempt).await
     }
 
+    /// Waits until a pod has another container than it had.
+    pub(crate) async fn wait_for_restart(&self, old: &SeenPod) -> Result<()> {
+        let check = || async {
+            let seen = self.observe_at(Depth::Pods).await?.seen;
+            let is_new = seen.pod(&old.name).is_some_and(|pod| pod.uid != old.uid || pod.restarts > old.restarts);
+            if is_new { Ok(()) } else { Err(Error::failed(format!("{} hasn't restarted", old.name))) }
+        };
+        self.options.retry(check).await
+    }
+
     /// The caller must check [`LiveObservation::reached`].
     pub(crate) async fn observe_at(&self, depth: Depth) -> Result<LiveObservation> {
         let begin = Instant::now();
@@ -277,6 +314,7 @@ impl Release {
         let (answers, details) = tokio::join!(self.ask_all(&seen, &pods, delay), details);
         let mut current = LiveObservation { seen, pods, sets, ..LiveObservation::default() };
         current.add_answers(answers?);
+        current.find_pods_ahead().await;
         if let Some(mut details) = details {
             self.measure_again(&current.seen, &mut details.disks).await;
             current.add_details(details);
@@ -290,7 +328,11 @@ impl Release {
             // A command in a pod is the most expensive request, and a Ready pod hasn't stopped on a full disk.
             let is_wanted = depth == Depth::AllDisks || pod.unready.is_some();
             let runs = pod.phase == Phase::Running && !pod.has_lost_its_kubelet;
-            if runs && is_wanted { self.disk(self.container_of(&pod.name), PATIENCE).await } else { Ok(None) }
+            if runs && is_wanted {
+                self.measure(self.container_of(&pod.name), PATIENCE).await
+            } else {
+                Ok(Measurement::default())
+            }
         }));
         let faults =
             join_all(seen.pods.iter().map(|pod| self.diagnose(seen, pod, pods.iter().find(|it| it.name == pod.name))));
@@ -299,10 +341,10 @@ impl Release {
     }
 
     /// Gives more time to the Kubernetes nodes that have turned out to be busy, and not dead.
-    async fn measure_again(&self, seen: &Observation, disks: &mut [Result<Option<Disk>>]) {
+    async fn measure_again(&self, seen: &Observation, disks: &mut [Result<Measurement>]) {
         join_all(seen.pods.iter().zip(disks).map(|(pod, disk)| async move {
             if !pod.is_unreachable && disk.as_ref().is_err_and(Error::is_retryable) {
-                *disk = self.disk(self.container_of(&pod.name), 4 * PATIENCE).await;
+                *disk = self.measure(self.container_of(&pod.name), 4 * PATIENCE).await;
             }
         }))
         .await;
@@ -334,9 +376,19 @@ impl Release {
 
     /// Measures the disk in a container of a pod. Returns `None` for a file system that reports no size.
     pub(crate) async fn disk(&self, at: (&str, &str), limit: Duration) -> Result<Option<Disk>> {
-        let output = self.api.run(at, "stat -f -c '%b %a %S' /rqlite/file", &[], limit).await?;
-        let numbers: Vec<u64> = output.split_whitespace().filter_map(|number| number.parse().ok()).collect();
-        let [all, free, size] = numbers[..] else { return Ok(None) };
-        Ok((all > 0).then(|| Disk { total_bytes: all.saturating_mul(size), free_bytes: free.saturating_mul(size) }))
+        Ok(self.measure(at, limit).await?.disk)
+    }
+
+    async fn measure(&self, at: (&str, &str), limit: Duration) -> Result<Measurement> {
+        let output = self.api.run(at, MEASURE, &[], limit).await?;
+        let mut lines = output.lines();
+        let numbers = lines.next().unwrap_or_default().split_whitespace();
+        let disk = match numbers.filter_map(|number| number.parse().ok()).collect::<Vec<u64>>()[..] {
+            [all, free, size] if all > 0 => {
+                Some(Disk { total_bytes: all.saturating_mul(size), free_bytes: free.saturating_mul(size) })
+            }
+            _ => None,
+        };
+        Ok(Measurement { disk, set_aside: lines.map(str::to_owned).collect() })
     }
 }

@@ -1,12 +1,15 @@
 //! Whether a copy of the database is intact, and how a pod checks its own.
 
+use rqchart::internal::views::items;
 use serde_json::Value;
 
 use crate::connect::rqlite::Node;
+use crate::observe::extensions::quoted;
 
-/// A connection keeps the pages that it has read until the next write. Without the first statement, the check would miss damage
-/// that has come since.
-const CHECK: [&str; 2] = ["PRAGMA shrink_memory", "PRAGMA integrity_check(1)"];
+/// A connection keeps the pages that it has read until the next write. Without this, the check would miss damage that has come since.
+const FORGET_PAGES: &str = "PRAGMA shrink_memory";
+const CHECK: &str = "PRAGMA integrity_check(1)";
+const FULL_TEXT_TABLES: &str = "SELECT name FROM sqlite_master WHERE sql LIKE 'CREATE VIRTUAL TABLE%fts5%'";
 /// Parts of the errors that SQLite returns instead of a finding if a file is damaged.
 const DAMAGE: [&str; 4] = ["malformed", "file is not a database", "unsupported file format", "disk I/O error"];
 /// The start of a finding with which a virtual table says that it can't check itself.
@@ -24,11 +27,21 @@ pub(crate) enum Integrity {
 }
 
 impl Integrity {
-    /// Lets rqlited check its own database, because it has the extensions that the schema needs.
+    /// Lets rqlited check its own database, because it has the extensions that the schema needs. A download must
+    /// confirm a finding.
     pub(crate) async fn ask(node: &Node) -> Self {
-        let (statements, limit) = (CHECK.map(str::to_owned), node.api.connection.timeout);
-        let answer =
-            async { node.connect().await?.post_sql("/db/query?level=none", "query", &statements, limit).await };
+        let answer = async {
+            let mut connection = node.connect().await?;
+            // The check itself says why this fails.
+            let tables = connection.query(FULL_TEXT_TABLES).await.unwrap_or_default();
+            // FTS5 keeps the structure of its index from the last read. After a write, the check would report that as damage.
+            let reads = items(&tables).filter_map(|row| row[0].as_str());
+            let reads = reads.map(|table| format!("SELECT 1 FROM {} LIMIT 1", quoted(table)));
+            let statements: Vec<_> =
+                [FORGET_PAGES.to_owned()].into_iter().chain(reads).chain([CHECK.to_owned()]).collect();
+            let limit = node.api.connection.timeout;
+            connection.post_sql("/db/query?level=none&transaction", "query", &statements, limit).await
+        };
         match Box::pin(answer).await {
             Ok(answer) => Self::from_answer(&answer),
             Err(error) => Self::Unknown(error.reason().to_owned()),
@@ -36,13 +49,21 @@ impl Integrity {
     }
 
     fn from_answer(answer: &Value) -> Self {
-        let result = &answer["results"][1];
+        let result = items(&answer["results"]).last().unwrap_or(&Value::Null);
         let error = result["error"].as_str().or(answer["error"].as_str());
         match (result["values"][0][0].as_str(), error) {
             (_, Some(error)) if is_damage(error) => Self::Damaged(describe(error)),
             (Some("ok"), None) => Self::Intact,
             (Some(finding), None) if !finding.starts_with(UNABLE) => Self::Damaged(describe(finding)),
             (finding, error) => Self::Unknown(format!("rqlited answers: {}", error.or(finding).unwrap_or("no result"))),
+        }
+    }
+
+    /// Returns the evidence of damage.
+    pub(crate) fn damage(&self) -> Option<&str> {
+        match self {
+            Self::Damaged(evidence) => Some(evidence),
+            _ => None,
         }
     }
 

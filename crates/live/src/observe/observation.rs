@@ -23,6 +23,8 @@ pub(crate) use restore_marks::{
 pub(crate) const RECOVERING: &str = "rqchart/recovering";
 /// The annotation of the voters' StatefulSet that names a pod whose rows have differed again right after its rebuild.
 pub(crate) const DIFFERS_AGAIN: &str = "rqchart/differs-again";
+/// The annotation of the voters' StatefulSet that lists the repairs after which a database was still damaged, with commas.
+pub(crate) const FAILED_REPAIRS: &str = "rqchart/failed-repairs";
 
 /// Pods are asked at slightly different times, so a small lag is normal while clients write.
 pub(crate) const MAX_LAG: u64 = 1000;
@@ -71,6 +73,7 @@ pub(crate) struct SeenSet {
     pub(crate) has_begun_load: bool,
     pub(crate) recovering: Option<String>,
     pub(crate) differs_again: Option<String>,
+    pub(crate) failed_repairs: BTreeSet<String>,
 }
 
 impl SeenSet {
@@ -142,6 +145,10 @@ pub(crate) struct SeenPod {
     pub(crate) lacks_login: bool,
     /// How many snapshots it has failed to store. Only a detailed observation asks, and only a member that may need one.
     pub(crate) failed_snapshots: u64,
+    /// Whether its snapshot is beyond the leader's log, as after other volumes have returned to an earlier state.
+    pub(crate) is_ahead_of_leader: bool,
+    /// The folders on its volume with earlier data. Only `status` reads them.
+    pub(crate) set_aside: Vec<String>,
     /// The leader that it knows, if it tells that but not its state. rqlited's `/status` waits for a running write.
     pub(crate) leader_while_busy: Option<String>,
 }
@@ -166,8 +173,8 @@ pub(crate) enum Fault {
     /// With the text of the event.
     NotAttached(String),
     FullDisk,
-    /// rqlited can't open its Raft log, its snapshots or its database.
-    DamagedData,
+    /// rqlited exits with these last words while it opens its Raft log, its snapshots or its database.
+    CannotOpenData(String),
     /// rqlited has exited lately because a stored snapshot is damaged. It runs again, because it needs none to start.
     DamagedSnapshot,
     /// The SQL for the first start fails, with this message.
@@ -354,9 +361,9 @@ impl Observation {
         self.commands.kubectl(&format!("logs {pod}{}", container.map_or_default(|name| format!(" -c {name}"))))
     }
 
-    /// Returns the pod of a release that has no other, if rqlited can't open its data.
+    /// Returns the pod of a release that has no other disk, if rqlited can't open its data.
     pub(crate) fn only_pod_if_damaged(&self) -> Option<&SeenPod> {
-        self.pods.first().filter(|pod| self.pods.len() == 1 && pod.cannot_open_data())
+        self.pods.first().filter(|pod| self.pods.len() == 1 && self.kept_claims.is_empty() && pod.cannot_open_data())
     }
 
     /// Returns the pods that have answered.
@@ -400,7 +407,7 @@ impl Observation {
 
     /// Whether a member counts for the quorum now, so that another one can fail.
     pub(crate) fn can_stand_in(&self, pod: &str) -> bool {
-        self.is_in_contact(pod) && self.pod(pod).is_some_and(|pod| !self.is_behind(pod))
+        self.is_in_contact(pod) && self.pod(pod).is_some_and(|pod| !self.is_behind(pod) && !pod.is_ahead_of_leader)
     }
 
     /// Returns a member that has refused the leader's snapshot, and so can't catch up.
@@ -449,13 +456,23 @@ impl SeenPod {
         self.lacks_login && self.unready.is_none()
     }
 
+    /// Whether it has a volume on which a container has run.
+    pub(crate) fn may_have_files(&self) -> bool {
+        self.has_volume && !(self.has_never_started && self.phase == Phase::Pending)
+    }
+
     pub(crate) fn is_crash_looping(&self) -> bool {
         self.phase == Phase::Failing && self.restarts > 0 || self.cannot_open_data()
     }
 
-    /// Whether rqlited exits at its start, because its data is damaged.
+    /// Whether rqlited exits while it opens its data.
     pub(crate) fn cannot_open_data(&self) -> bool {
-        self.fault == Some(Fault::DamagedData)
+        matches!(self.fault, Some(Fault::CannotOpenData(_)))
+    }
+
+    /// Whether it applies no write of the leader, and won't do so by itself.
+    pub(crate) fn needs_repair(&self) -> bool {
+        self.cannot_open_data() || self.is_ahead_of_leader
     }
 
     /// Whether it has failed to store the leader's snapshot, which it needs to catch up.
@@ -471,6 +488,7 @@ impl SeenPod {
     pub(crate) fn trouble(&self) -> &str {
         match &self.state {
             Some(_) if self.cannot_store_snapshot() => "it can't store the snapshot that the leader sends",
+            Some(_) if self.is_ahead_of_leader => "its snapshot is beyond the leader's log",
             Some(state) if !state.has_data() && state.leader.is_some() => {
                 "it has no data yet, and waits for the leader's"
             }

@@ -41,7 +41,7 @@ pub(crate) struct Gap {
 
 impl Gap {
     /// Returns `None` if the contents are equal.
-    fn between(own: &Content, other: &Content) -> Option<Self> {
+    pub(crate) fn between(own: &Content, other: &Content) -> Option<Self> {
         let rows = |content: &Content, name: &str| content.table(name).map(|table| table.rows);
         let table = |name: String| TableDifference {
             rows: rows(own, &name),

@@ -16,12 +16,12 @@ use crate::connect::release::Release;
 use crate::connect::rqlite::{Encoding, Node};
 use crate::error::{Error, Result};
 use crate::observe::backup_file::{temporary, temporary_wal};
-use crate::observe::content::Examined;
+use crate::observe::content::{Content, Examined};
+use crate::observe::folder::{Folder, merge_error};
 use crate::observe::integrity::Integrity;
 use crate::observe::page_hash::PageHash;
 use files::{Listing, StoredFile};
 
-const SCRIPT: &str = include_str!("stored_snapshot/files.sh");
 /// How long a check is repeated while the files change.
 const RETRIES: Duration = Duration::from_secs(30);
 static CRC32C: Crc<u32, Table<16>> = Crc::<u32, Table<16>>::new(&CRC_32_ISCSI);
@@ -32,7 +32,28 @@ pub(crate) enum Snapshot {
     Unchecked,
     /// No check is possible, for this reason: the user may not run commands in pods, or rqlited is older than version 10.
     OutOfReach(String),
+    /// A pod without a snapshot counts as intact, because its Raft log has all writes.
     Checked(Integrity),
+}
+
+/// The result of a check.
+pub(crate) struct SnapshotCheck {
+    pub(crate) state: Snapshot,
+    /// The number of its rows, if they were read, and it has a table.
+    pub(crate) rows: Option<u64>,
+    /// Whether the snapshot is intact, and another program has changed rows in the database file since.
+    pub(crate) is_database_changed: bool,
+}
+
+/// How the stored snapshot is compared with the database file of a running pod.
+#[derive(Clone, Copy)]
+pub(crate) enum Compare<'a> {
+    /// The database is damaged, or its pod doesn't run.
+    Never,
+    /// The node first takes a snapshot, so its database must be known to be intact.
+    AfterSnapshot(&'a Node),
+    /// SQLite finds the database intact, but it may have been changed.
+    AsItIs(&'a Node),
 }
 
 impl Snapshot {
@@ -52,138 +73,161 @@ impl Snapshot {
     pub(crate) fn may_be_sent(&self) -> bool {
         self.is_intact() || !matches!(self, Self::Checked(_))
     }
+
+    pub(crate) fn from_error(error: &Error) -> Self {
+        let reason = error.reason().to_owned();
+        if error.is_missing_permission() { Self::OutOfReach(reason) } else { Self::Checked(Integrity::Unknown(reason)) }
+    }
+}
+
+impl From<Snapshot> for SnapshotCheck {
+    fn from(state: Snapshot) -> Self {
+        Self { state, rows: None, is_database_changed: false }
+    }
+}
+
+impl From<Integrity> for SnapshotCheck {
+    fn from(integrity: Integrity) -> Self {
+        Snapshot::Checked(integrity).into()
+    }
 }
 
 impl Release {
-    /// Downloads and checks the snapshot of a node. `database` is the state of its database.
-    pub(crate) async fn check_snapshot(&self, node: &Node, database: &Integrity) -> Snapshot {
-        self.options.step(&format!("Checking the stored snapshot of {}", node.pod));
-        let checked = async { self.download_snapshot(node, database, temporary()?.path()).await };
-        checked.await.unwrap_or_else(|error| {
-            let reason = error.reason().to_owned();
-            if error.is_missing_permission() {
-                Snapshot::OutOfReach(reason)
-            } else {
-                Snapshot::Checked(Integrity::Unknown(reason))
-            }
-        })
+    /// Downloads and checks the snapshot in a folder.
+    pub(crate) async fn check_snapshot(&self, folder: &Folder, compare: Compare<'_>) -> SnapshotCheck {
+        self.options.step(&format!("Checking the stored snapshot of {}", folder.owner));
+        let checked = async { self.download_snapshot(folder, compare, temporary()?.path()).await };
+        Box::pin(checked).await.unwrap_or_else(|error| Snapshot::from_error(&error).into())
     }
 
-    /// Writes the database of a node's newest snapshot into a file, and returns its state.
-    pub(crate) async fn download_snapshot(&self, node: &Node, database: &Integrity, file: &Path) -> Result<Snapshot> {
-        self.options.retry_while_busy(RETRIES, || read(node, database, file)).await
+    /// Writes the database of the newest snapshot into a file, and checks it.
+    pub(crate) async fn download_snapshot(
+        &self,
+        folder: &Folder,
+        compare: Compare<'_>,
+        file: &Path,
+    ) -> Result<SnapshotCheck> {
+        self.options.retry_while_busy(RETRIES, || read(folder, compare, self.has_extensions(), file)).await
     }
 }
 
-/// Whether a pod finds a reason to check its snapshot, without a download. It can miss damage, as in a stored WAL.
-pub(crate) async fn is_suspect(node: &Node) -> bool {
-    let output = node.api.run((&node.pod, &node.container), SCRIPT, &["compare"], node.api.connection.timeout).await;
-    output.is_ok_and(|output| output.trim() == "differs")
-}
-
-async fn read(node: &Node, database: &Integrity, file: &Path) -> Result<Snapshot> {
+async fn read(folder: &Folder, compare: Compare<'_>, has_extensions: bool, file: &Path) -> Result<SnapshotCheck> {
     // A backup begins with a snapshot. While nobody reads the backup, the node takes no other one, so the files stay as they are.
-    let backup = match node.connect().await?.back_up(false, Encoding::Plain).await {
-        Err(error) if error.is_busy() => return Err(error),
-        backup => backup.ok(),
+    let _backup = match compare {
+        Compare::AfterSnapshot(node) => match node.connect().await?.back_up(false, Encoding::Plain).await {
+            Err(error) if error.is_busy() => return Err(error),
+            backup => backup.ok(),
+        },
+        _ => None,
     };
-    let Some(listing) = list(node).await? else {
-        return Ok(Snapshot::OutOfReach("this version of rqlite stores its snapshots in another way".to_owned()));
+    let Some(listing) = Listing::parse(&folder.list_snapshots().await?) else {
+        let reason = "the folder wsnapshots is missing, as before rqlite 10";
+        return Ok(Snapshot::OutOfReach(reason.to_owned()).into());
     };
-    let checked = check(node, database, &listing, backup.is_some(), file).await;
-    if listing.is_being_merged || list(node).await?.as_ref() != Some(&listing) {
-        return Err(Error::failed(format!("the snapshots of {} change while they are read", node.pod)));
+    let checked = check(folder, compare, has_extensions, &listing, file).await;
+    let later = Listing::parse(&folder.list_snapshots().await?).unwrap_or_default();
+    // Further snapshots change the database file, but not the stored ones. rqlited finishes a merge only while it runs.
+    let is_stable = match compare {
+        Compare::Never => later.extends(&listing),
+        _ => later == listing,
+    };
+    if listing.is_being_merged || !is_stable {
+        return Err(Error::failed(format!("the snapshots of {} change while they are read", folder.owner)));
     }
     match checked {
-        Err(error) if error.is_damage() => Ok(Snapshot::Checked(Integrity::Damaged(error.reason().to_owned()))),
-        result => result.map(Snapshot::Checked),
+        Err(error) if error.is_damage() => Ok(Integrity::Damaged(error.reason().to_owned()).into()),
+        result => result,
     }
 }
 
-async fn list(node: &Node) -> Result<Option<Listing>> {
-    let output = node.api.run((&node.pod, &node.container), SCRIPT, &["list"], node.api.connection.timeout).await?;
-    Ok(Listing::parse(&output))
-}
-
-/// `is_fresh` says whether the node has just taken a snapshot, or had nothing new for one.
-async fn check(node: &Node, database: &Integrity, listing: &Listing, is_fresh: bool, file: &Path) -> Result<Integrity> {
-    let state = node.state().await?;
-    if listing.is_empty() && state.snapshot_index == 0 {
-        return Ok(replaced_by_log(database));
+async fn check(
+    folder: &Folder,
+    compare: Compare<'_>,
+    has_extensions: bool,
+    listing: &Listing,
+    file: &Path,
+) -> Result<SnapshotCheck> {
+    let node = match compare {
+        Compare::Never => None,
+        Compare::AfterSnapshot(node) | Compare::AsItIs(node) => Some((node, node.state().await?)),
+    };
+    if listing.is_empty() && node.as_ref().is_none_or(|(_, state)| state.snapshot_index == 0) {
+        return Ok(Integrity::Intact.into());
     }
-    assemble(node, listing, file).await?;
+    assemble(folder, listing, file).await?;
     if listing.is_outdated {
-        return Ok(replaced_by_log(database));
+        return Ok(Integrity::Intact.into()); // the log has a load that replaces all its rows
     }
     // Without its WAL, the database file is as it was at the last snapshot. It usually has the same pages.
-    let is_comparable = is_fresh && !listing.has_staged_files;
-    if PageHash::read_in_pod(node, &state).await.ok() == Some(PageHash::read_file(file).await?) {
-        return Ok(database.clone());
+    if let Some((node, state)) = &node
+        && PageHash::read_in_pod(node, state).await.ok() == Some(PageHash::read_file(file).await?)
+    {
+        return Ok(Integrity::Intact.into());
     }
-    let snapshot = Examined::read(file, "the snapshot").await?.judge(node.has_extensions, None);
-    if !snapshot.is_intact() || !is_comparable && database.is_intact() {
-        return Ok(snapshot.integrity);
+    let snapshot = Examined::read(file, "the snapshot").await?.judge(has_extensions, None);
+    let rows = (!snapshot.tables.is_empty()).then(|| snapshot.rows());
+    let check = SnapshotCheck { rows, ..snapshot.integrity.clone().into() };
+    if !snapshot.is_intact() || node.is_none() || listing.has_staged_files {
+        return Ok(check);
     }
-    let copy = temporary()?;
-    download(node, "db.sqlite", copy.path()).await?;
-    let rows = Examined::read(copy.path(), "the database").await?.content;
-    Ok(if database.is_intact() && !snapshot.differences(&rows).is_empty() {
-        Integrity::Damaged("has other rows than its pod's database, so one of them is damaged".to_owned())
-    } else if !is_comparable || rows.has_more_than(&snapshot) {
-        Integrity::Unknown("it may lack rows of the database".to_owned())
-    } else {
-        Integrity::Intact
-    })
+    compare_rows(folder, listing, &snapshot, check).await
 }
 
-/// Returns the state of a snapshot whose rows don't matter, because the log has all of them. It is no copy of the database.
-fn replaced_by_log(database: &Integrity) -> Integrity {
-    if database.is_intact() { Integrity::Intact } else { Integrity::Unknown("it lacks rows of the log".to_owned()) }
+/// Finds out which is damaged, if an intact snapshot and the database file have other rows.
+async fn compare_rows(
+    folder: &Folder,
+    listing: &Listing,
+    snapshot: &Content,
+    check: SnapshotCheck,
+) -> Result<SnapshotCheck> {
+    let copy = temporary()?;
+    folder.download("data/db.sqlite", copy.path()).await?;
+    if snapshot.differences(&Examined::read(copy.path(), "the database").await?.content).is_empty() {
+        return Ok(check);
+    }
+    let actual = checksum(copy.path()).await?;
+    if listing.database_checksum.is_some_and(|noted| noted != actual) {
+        return Ok(SnapshotCheck { is_database_changed: true, ..check });
+    }
+    Err(Error::damaged("has other rows than its pod's database, so one of them is damaged".to_owned()))
 }
 
 /// Builds the database as a receiver does. The error says what is damaged.
-async fn assemble(node: &Node, listing: &Listing, file: &Path) -> Result<()> {
+async fn assemble(folder: &Folder, listing: &Listing, file: &Path) -> Result<()> {
     let parts = listing.parts().map_err(Error::damaged)?;
     let wal = temporary_wal(file)?;
     // rqlited also exits because of a file that it no longer needs.
     for superseded in parts.superseded {
-        download_checked(node, superseded, file).await?;
+        download_checked(folder, superseded, file).await?;
     }
-    download_checked(node, parts.database, file).await?;
+    download_checked(folder, parts.database, file).await?;
     for part in parts.wals {
-        download_checked(node, part, &wal).await?;
+        download_checked(folder, part, &wal).await?;
         let path = file.to_owned();
         let merge =
             move || rusqlite::Connection::open(path)?.query_row("PRAGMA wal_checkpoint(TRUNCATE)", [], |_| Ok(()));
-        let merged = tokio::task::spawn_blocking(merge).await.expect("it returns its errors");
-        merged.map_err(|error| match error.sqlite_error_code() {
-            Some(rusqlite::ErrorCode::DatabaseCorrupt | rusqlite::ErrorCode::NotADatabase) => {
-                Error::damaged(format!("is damaged: {error}"))
-            }
-            _ => Error::cannot("merge a WAL", error),
-        })?;
+        tokio::task::spawn_blocking(merge).await.expect("it returns its errors").map_err(merge_error)?;
     }
     Ok(())
 }
 
-async fn download(node: &Node, from: &str, to: &Path) -> Result<()> {
-    node.api.download((&node.pod, &node.container), SCRIPT, &["read", from], to).await
-}
-
-async fn download_checked(node: &Node, stored: &StoredFile, to: &Path) -> Result<()> {
-    download(node, &stored.path, to).await?;
-    let path = to.to_owned();
-    let checksum = tokio::task::spawn_blocking(move || checksum(&path)).await.expect("it returns its errors");
-    if stored.accepts(checksum.map_err(|error| Error::file("read", to, error))?) {
+async fn download_checked(folder: &Folder, stored: &StoredFile, to: &Path) -> Result<()> {
+    folder.download(&format!("data/{}", stored.path), to).await?;
+    if stored.accepts(checksum(to).await?) {
         return Ok(());
     }
     Err(Error::damaged(format!("is damaged: {} doesn't match its checksum", stored.path)))
 }
 
-fn checksum(path: &Path) -> std::io::Result<u32> {
-    let (mut file, mut digest, mut buffer) = (std::fs::File::open(path)?, CRC32C.digest(), vec![0; 1 << 18]);
-    while let count @ 1.. = file.read(&mut buffer)? {
-        digest.update(&buffer[..count]);
-    }
-    Ok(digest.finalize())
+async fn checksum(path: &Path) -> Result<u32> {
+    let owned = path.to_owned();
+    let compute = move || -> std::io::Result<u32> {
+        let (mut file, mut digest, mut buffer) = (std::fs::File::open(owned)?, CRC32C.digest(), vec![0; 1 << 18]);
+        while let count @ 1.. = file.read(&mut buffer)? {
+            digest.update(&buffer[..count]);
+        }
+        Ok(digest.finalize())
+    };
+    let computed = tokio::task::spawn_blocking(compute).await.expect("it returns its errors");
+    computed.map_err(|error| Error::file("read", path, error))
 }

@@ -1,21 +1,19 @@
-//! Saves the rows of a release that has a damaged copy.
+//! Saves the rows of a release that has a damaged disk.
 
 use std::path::Path;
 
+use futures_util::FutureExt as _;
 use rqchart_core::internal::plan::quoted;
-use tempfile::NamedTempFile;
 
-use super::state_after;
-use super::{NewestCopy, RETRIES, keep, new_part};
+use super::{NewestCopy, RETRIES, keep, new_part, state_after};
 use crate::act::examine::Examination;
-use crate::act::volume::Volume;
 use crate::connect::release::Release;
-use crate::error::{Error, ErrorKind, Result};
-use crate::judge::diagnosis::{Origin, Remedy};
-use crate::observe::content::{Content, Examined};
+use crate::error::{Error, Result};
+use crate::judge::diagnosis::{Remedy, Source, SourceKind};
+use crate::observe::content::{Content, Examined, indexes};
+use crate::observe::folder::Folder;
 use crate::observe::gather::LiveObservation;
-use crate::observe::integrity::Integrity;
-use crate::observe::observation::SeenPod;
+use crate::observe::stored_snapshot::Compare;
 
 impl Release {
     /// Adds the diagnosis of all pods to the error about one.
@@ -27,7 +25,8 @@ impl Release {
         let diagnosis = examination.diagnosis();
         let save = self.commands().rqchart("backup", "--without-leader -o FILE");
         // The commands of the other steps begin with that one, or have nothing to save.
-        let can_save = matches!(diagnosis.remedy, Remedy::Rebuild(_) | Remedy::Lead);
+        let is_repair = matches!(diagnosis.remedy, Remedy::Rebuild(_) | Remedy::Lead | Remedy::Repair(..));
+        let can_save = is_repair && !diagnosis.sources().is_empty();
         diagnosis.explain(if can_save { damage.and(&format!("This saves an intact database: {save}")) } else { damage })
     }
 
@@ -45,16 +44,14 @@ impl Release {
         self.options.retry_while_busy(RETRIES, save).await
     }
 
-    /// Saves the copy that the diagnosis ranks first.
+    /// Saves the source that the diagnosis ranks first.
     pub(super) async fn back_up_best(&self, current: LiveObservation, file: &Path) -> Result<NewestCopy> {
         let examination = self.examine(current).await?;
         let diagnosis = examination.diagnosis();
-        let Some(mut copy) = self.save_first_intact(&examination, &diagnosis.origins(), file).await? else {
-            let flags = if diagnosis.needs_new_disks() { "--from FILE --start-over" } else { "--from FILE" };
-            let restore = self.commands().rqchart("restore", flags);
-            let error = Error::damaged("no pod has an intact database, so nothing was saved".to_owned());
-            let error = diagnosis.evidence().iter().fold(error, |error, sentence| error.and(sentence));
-            return Err(error.and(&format!("This saves the damaged data, and loads a backup: {restore}")));
+        let Some(mut copy) = self.save_first_source(&examination, file).await? else {
+            return Err(
+                diagnosis.explain(Error::damaged("no intact database was found, so nothing was saved".to_owned()))
+            );
         };
         if let Some((leader, _)) = diagnosis.seen.leader().filter(|(leader, _)| leader.name != copy.pod) {
             let leader = &leader.name;
@@ -65,53 +62,27 @@ impl Release {
         Ok(copy)
     }
 
-    /// Saves the rows before all of them are replaced: the best intact copy in `file`, and beside it each copy that it doesn't
-    /// outrank. Without an intact copy, `file` gets a damaged one. With `deletes_disks`, the pods that can't start count, too.
-    pub(in crate::act) async fn save_all_copies(&self, file: &Path, deletes_disks: bool) -> Result<Content> {
+    /// Saves the best source, or else a damaged database. Writes no file if there is neither.
+    pub(in crate::act) async fn save_best_effort(&self, file: &Path) -> Result<Content> {
         let examination = self.examine(self.observe_with_faults().await?).await?;
-        let diagnosis = examination.diagnosis();
-        let (volumes, origins): (Vec<_>, Vec<_>) =
-            diagnosis.origins().into_iter().partition(|origin| matches!(origin, Origin::Volume(_)));
-        let intact = self.save_first_intact(&examination, &origins, file).await?;
-        if let Some(copy) = &intact {
+        if let Some(copy) = self.save_first_source(&examination, file).await? {
             self.options.step(&format!("  It comes from {}", copy.pod));
+            return Ok(copy.content);
         }
-        let database = origins.iter().find_map(|origin| match origin {
-            Origin::Database(pod) => Some(*pod).filter(|pod| intact.as_ref().is_some_and(|copy| copy.pod == *pod)),
-            _ => None,
-        });
-        let mut saved = intact.map(|copy| copy.content);
-        let stopped = volumes.into_iter().filter(|_| deletes_disks && !diagnosis.knows_right_rows());
-        for origin in diagnosis.unranked(database).into_iter().map(Origin::Database).chain(stopped) {
-            let pod = origin.pod();
-            let beside = file.with_extension(format!("{pod}.sqlite"));
-            let file = if saved.is_some() { &beside } else { file };
-            self.options.step(&format!("Saving the data of {pod} in {}", file.display()));
-            let content = if let Origin::Volume(_) = origin {
-                self.save_volume_unchecked(&self.open_volume(examination.current.pod(pod)?).await?, file).await?
-            } else {
-                Some(self.save_unchecked(pod, file).await?)
-            };
-            saved = saved.or(content);
+        match examination.diagnosis().largest_database() {
+            Some(copy) => self.save_unchecked(&examination.current, &copy.pod, file).await,
+            None => Ok(Content::default()),
         }
-        if saved.is_none() && !examination.current.seen.pods.iter().all(SeenPod::is_crash_looping) {
-            return Err(Error::failed(format!(
-                "no pod's data can be reached. This says why: {}",
-                self.commands().status()
-            )));
-        }
-        Ok(saved.unwrap_or_default())
     }
 
     /// Returns `None` if all turn out to be damaged.
-    async fn save_first_intact(
-        &self,
-        examination: &Examination,
-        origins: &[Origin<'_>],
-        file: &Path,
-    ) -> Result<Option<NewestCopy>> {
-        for origin in origins {
-            match self.options.retry_while_busy(RETRIES, || self.save_origin(examination, *origin, file)).await {
+    async fn save_first_source(&self, examination: &Examination, file: &Path) -> Result<Option<NewestCopy>> {
+        for source in examination.diagnosis().sources() {
+            match self
+                .options
+                .retry_while_busy(RETRIES, || self.save_source(&examination.current, source, file).boxed())
+                .await
+            {
                 Err(error) if error.is_damage() => self.options.step(&format!("  {error}")),
                 saved => return saved.map(Some),
             }
@@ -119,80 +90,61 @@ impl Release {
         Ok(None)
     }
 
-    async fn save_origin(
-        &self,
-        Examination { current, .. }: &Examination,
-        origin: Origin<'_>,
-        file: &Path,
-    ) -> Result<NewestCopy> {
-        let name = origin.pod();
-        match origin {
-            Origin::Database(_) => {
+    async fn save_source(&self, current: &LiveObservation, source: Source<'_>, file: &Path) -> Result<NewestCopy> {
+        let name = source.pod;
+        let (content, gap) = match source.kind {
+            SourceKind::Database => {
                 let node = current.node(name)?;
                 let state = node.state().await?;
                 if state.is_leader {
                     return self.save_leader(current, (node, &state), file).await;
                 }
                 let pod = current.seen.pod(name).expect("the diagnosis has the pods of this observation");
-                self.save_follower(current, pod, &state, file).await
+                return self.save_follower(current, pod, &state, file).await;
             }
-            Origin::Volume(_) => self.save_from_volume(current, current.pod(name)?, file).await,
-            Origin::Snapshot(_) => {
-                let (part, subject) = (new_part(file)?, format!("the stored snapshot of {name}"));
-                let damaged = Integrity::Damaged(String::new());
-                if !self.download_snapshot(current.node(name)?, &damaged, part.path()).await?.is_intact() {
-                    return Err(Error::damaged(format!("{subject} is no longer intact")));
-                }
-                let content = Content::read(part.path(), &subject, self.has_extensions()).await?;
-                keep(part, file)?;
-                Ok(NewestCopy { pod: name.to_owned(), content, gaps: vec![format!("The backup is {subject}.")] })
-            }
-        }
-    }
-
-    /// Saves the database of a running pod, also if it is damaged.
-    pub(in crate::act) async fn save_unchecked(&self, pod: &str, file: &Path) -> Result<Content> {
-        let part = new_part(file)?;
-        let download = || async {
-            let current = self.observe().await?;
-            let node = current.node(pod)?;
-            self.download(node, &node.state().await?, false, part.path()).await
+            SourceKind::File => return self.save_from_volume(current, name, file).await,
+            SourceKind::Snapshot => (
+                self.with_folder(current, name, |folder| self.save_snapshot(folder, file)).await?,
+                format!("The backup is the stored snapshot of {name}. It lacks the later writes in the Raft log."),
+            ),
+            SourceKind::Tables => (
+                self.save_tables(current, name, file).await?,
+                format!("The backup has the tables of {name} with new indexes. The damage may have changed rows, too."),
+            ),
         };
-        match self.options.retry_while_busy(RETRIES, download).await {
-            // Damage can prevent the snapshot that a backup begins with.
-            Err(error) if error.kind() == ErrorKind::Failed && !error.is_transport_error() && !error.is_busy() => {
-                let copied = self.volume_of_running(pod).download_folder("data", part.path()).await;
-                copied.or_else(|copy_error| if copy_error.is_damage() { Ok(()) } else { Err(error) })?;
-            }
-            result => result?,
-        }
-        self.keep_unchecked(part, file).await
+        Ok(NewestCopy { pod: name.to_owned(), content, gaps: vec![gap] })
     }
 
-    /// The same for a pod that doesn't start. Returns `None` if its volume has no database file.
-    pub(in crate::act) async fn save_volume_unchecked(
+    async fn save_snapshot(&self, folder: Folder, file: &Path) -> Result<Content> {
+        let (part, subject) = (new_part(file)?, format!("the stored snapshot of {}", folder.owner));
+        if self.download_snapshot(&folder, Compare::Never, part.path()).await?.rows.is_none() {
+            return Err(Error::damaged(format!("{subject} is no longer intact")));
+        }
+        let content = Content::read(part.path(), &subject, self.has_extensions()).await?;
+        keep(part, file).map(|()| content)
+    }
+
+    async fn save_tables(&self, current: &LiveObservation, pod: &str, file: &Path) -> Result<Content> {
+        let (part, subject) = (new_part(file)?, format!("the database of {pod}"));
+        self.download_unchecked(current, pod, part.path()).await?;
+        let damaged = Examined::read(part.path(), &subject).await?.content;
+        let content = indexes::rebuild(part.path(), &damaged).await;
+        let content = content.ok_or_else(|| Error::damaged(format!("new indexes no longer repair {subject}")))?;
+        keep(part, file).map(|()| content)
+    }
+
+    /// Saves the database of a pod, also if it is damaged.
+    pub(in crate::act) async fn save_unchecked(
         &self,
-        volume: &Volume<'_>,
+        current: &LiveObservation,
+        pod: &str,
         file: &Path,
-    ) -> Result<Option<Content>> {
-        let part = new_part(file)?;
-        let downloaded = volume.download_database(part.path()).await;
-        let is_empty = part.path().metadata().is_ok_and(|file| file.len() == 0);
-        match downloaded {
-            Err(error) if error.is_damage() && is_empty => {
-                self.options.step(&format!("  nothing was saved: {error}"));
-                Ok(None)
-            }
-            Err(error) if !error.is_damage() => Err(error),
-            _ => self.keep_unchecked(part, file).await.map(Some),
-        }
-    }
-
-    async fn keep_unchecked(&self, part: NamedTempFile, file: &Path) -> Result<Content> {
-        let name = file.to_string_lossy();
+    ) -> Result<Content> {
+        let (part, name) = (new_part(file)?, file.to_string_lossy());
+        self.download_unchecked(current, pod, part.path()).await?;
         let content = Examined::read(part.path(), &name).await?.judge(self.has_extensions(), None);
         keep(part, file)?;
-        if let Integrity::Damaged(evidence) = &content.integrity {
+        if let Some(evidence) = content.integrity.damage() {
             self.options.warn(&format!(
                 "{name} was saved unchecked, because it {evidence}. The sqlite3 from sqlite.org reads what is left: \
                  sqlite3 {} .recover | sqlite3 recovered.sqlite",
@@ -200,5 +152,15 @@ impl Release {
             ));
         }
         Ok(content)
+    }
+
+    async fn download_unchecked(&self, current: &LiveObservation, pod: &str, file: &Path) -> Result<()> {
+        let Some(node) = current.node_with_data(pod) else {
+            return self
+                .with_folder(current, pod, |folder| async move { folder.download_database(file).await.map(drop) })
+                .await;
+        };
+        let download = || async { self.download_copy(node, &node.state().await?, false, file).await };
+        self.options.retry_while_busy(RETRIES, download).await
     }
 }

@@ -8,8 +8,7 @@ use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
 use serde_json::{Value, json};
 
-use crate::act::templates::POD_NAME;
-use crate::connect::kubernetes::owner_reference;
+use crate::act::templates::{POD_NAME, helper_pod};
 use crate::connect::release::Release;
 use crate::error::Result;
 use crate::judge::recovery::Blocker;
@@ -41,30 +40,21 @@ impl Release {
     }
 }
 
-/// It has the image and the security settings of the database, so that the same policies admit it.
 fn blocker_pod(blocker: &Blocker, set: &Manifest, container: &str) -> Value {
-    let template = set.as_set().template();
-    let rqlite = template.container(container).json();
+    let rqlite = set.as_set().template().container(container).json();
+    let size = json!({ "cpu": "10m", "memory": "32Mi" });
+    let container = json!({
+        "name": "sleep",
+        "image": rqlite["image"],
+        "command": ["sleep", SECONDS.to_string()],
+        "securityContext": rqlite["securityContext"],
+        "resources": { "requests": size, "limits": size },
+    });
     let key = if blocker.covers_zone { ZONE } else { HOSTNAME };
     let term = json!({ "topologyKey": key, "labelSelector": { "matchLabels": { POD_NAME: blocker.pod } } });
-    let size = json!({ "cpu": "10m", "memory": "32Mi" });
-    let mut spec = json!({
-        "nodeName": blocker.node,
-        "affinity": { "podAntiAffinity": { REQUIRED: [term] } },
-        "restartPolicy": "Never",
-        "activeDeadlineSeconds": SECONDS,
-        "automountServiceAccountToken": false,
-        "containers": [{
-            "name": "sleep",
-            "image": rqlite["image"],
-            "command": ["sleep", SECONDS.to_string()],
-            "securityContext": rqlite["securityContext"],
-            "resources": { "requests": size, "limits": size },
-        }],
-    });
-    for field in ["securityContext", "serviceAccountName", "imagePullSecrets", "tolerations"] {
-        spec[field] = template.spec()[field].clone();
-    }
-    let metadata = json!({ "generateName": format!("{}-blocker-", blocker.pod), "ownerReferences": [owner_reference(set, false)] });
-    json!({ "metadata": metadata, "spec": spec })
+    let mut pod = helper_pod(set, &format!("{}-blocker-", blocker.pod), container);
+    pod["spec"]["nodeName"] = json!(blocker.node);
+    pod["spec"]["affinity"] = json!({ "podAntiAffinity": { REQUIRED: [term] } });
+    pod["spec"]["activeDeadlineSeconds"] = json!(SECONDS);
+    pod
 }

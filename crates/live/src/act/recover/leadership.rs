@@ -4,15 +4,16 @@ use super::SETTLING;
 use crate::connect::release::Release;
 use crate::error::{Error, ErrorKind, Result};
 use crate::judge::recovery::{self, Recovery, Refill};
+use crate::observe::folder::Folder;
 use crate::observe::gather::LiveObservation;
-use crate::observe::integrity::Integrity;
+use crate::observe::stored_snapshot::Compare;
 
 impl Release {
     pub(super) async fn propose_other_leader(&self, current: LiveObservation, member: &str) -> Result<Recovery> {
         let leader = current.leader()?.0.pod.clone();
         let mut examination = self.examine_databases(current).await?;
         self.check_snapshot_of(&mut examination, &leader).await;
-        self.check_sources(&mut examination, Some(&leader)).await;
+        self.finish_examination(&mut examination, Some(&leader)).await;
         recovery::other_leader(&examination.diagnosis(), member)
     }
 
@@ -20,7 +21,7 @@ impl Release {
     pub(super) async fn prepare_refill<'a>(
         &self,
         pod: &'a str,
-        Refill { source, rivals }: &'a Refill,
+        Refill { source, rivals, .. }: &'a Refill,
     ) -> Result<&'a str> {
         let refusal = match self.transfer_leadership(source).await {
             Err(error) if error.kind() == ErrorKind::Forbidden => error.and(&format!("The disk of {pod} stays")),
@@ -31,7 +32,8 @@ impl Release {
         let leads = current.leader()?.0.pod == pod;
         let Some(rivals) = rivals.as_ref().filter(|_| leads) else { return Err(refusal) };
         for rival in rivals {
-            if !Box::pin(self.check_snapshot(current.node(rival)?, &Integrity::Intact)).await.may_be_sent() {
+            let node = current.node(rival)?;
+            if !self.check_snapshot(&Folder::beside(node), Compare::AfterSnapshot(node)).await.state.may_be_sent() {
                 return Err(refusal.and(&format!("The stored snapshot of {rival} isn't intact, so it must not lead")));
             }
         }

@@ -1,5 +1,7 @@
 //! Moves a pod off a Kubernetes node that works.
 
+use std::path::Path;
+
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use kube::api::DeleteParams;
 
@@ -18,12 +20,15 @@ impl Release {
         self.options.retry_for(SETTLING, plan).await
     }
 
-    pub(super) async fn relocate(&self, plan: &Move, refill: Option<&Refill>) -> Result<()> {
+    pub(super) async fn relocate(&self, plan: &Move, refill: Option<&Refill>, save_as: &Path) -> Result<()> {
         let name = &plan.pod;
         let leader = match refill {
             Some(refill) => Some(self.prepare_refill(name, refill).await?),
             None => self.hand_over(name).await.map(|()| None)?,
         };
+        if let Some(refill) = refill {
+            self.save_replaced_disk(name, refill, save_as).await?;
+        }
         let (current, now) = self.plan_move(name).await?;
         if now != *plan {
             return Err(Error::cluster_changed());

@@ -8,11 +8,13 @@ use std::time::Duration;
 use rqchart_core::internal::plan::quoted;
 
 use crate::act::backup::{keep, new_part};
+use crate::act::save_disks::reachable_disks;
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use crate::judge::change::ids::LOG_NOT_CHECKED;
 use crate::judge::recovery::ends_in_transaction;
 use crate::observe::content::Content;
+use crate::observe::folder::Folder;
 use crate::observe::observation::{Observation, SeenPod};
 
 const SCRIPT: &str = include_str!("survivor.sh");
@@ -23,7 +25,14 @@ const SURVEY: Duration = Duration::from_secs(3);
 impl Release {
     pub(super) async fn survive(&self, survivor: &str, leader: &str, save_as: &Path) -> Result<()> {
         Box::pin(self.check_log(survivor, &save_as.with_extension("committed.sqlite"))).await?;
+        // The survivor's log is merged into a snapshot, and the others get that in place of their own rows.
+        let before = self.options.retry(|| self.observe_in_detail()).await?;
+        self.save_disks(&before, &reachable_disks(&before.seen), save_as).await?;
         Box::pin(self.snapshot_with_foreign_keys(survivor)).await?;
+        let broken: Vec<_> = before.seen.pods.iter().filter(|pod| pod.cannot_open_data()).collect();
+        for pod in &broken {
+            Box::pin(self.set_data_aside(&before, &pod.name)).await?;
+        }
         self.note_repair(Some(leader)).await?;
         if survivor != leader {
             self.options.step(&format!("Copying the data of {survivor} to {leader}"));
@@ -37,7 +46,11 @@ impl Release {
             let trouble = seen.pod(leader).map_or("missing", SeenPod::trouble);
             seen.leader().map(drop).ok_or_else(|| Error::failed(format!("{leader} doesn't lead: {trouble}")))
         };
-        self.options.retry(has_leader).await
+        self.options.retry(has_leader).await?;
+        for pod in broken.iter().filter(|pod| pod.claim.is_some()) {
+            self.skip_back_off(&before.seen, &pod.name).await?;
+        }
+        Ok(())
     }
 
     /// Fails if a log ends inside a transaction, and then saves its committed rows in a file.
@@ -58,7 +71,7 @@ impl Release {
             _ => return Ok(()),
         }
         let part = new_part(file)?;
-        let downloaded = self.volume_of_running(pod).download_folder("trial", part.path()).await;
+        let downloaded = Folder::new(&self.api, pod, container).download_database_in("trial", part.path()).await;
         _ = self.api.run(container, SCRIPT, &["forget-trial"], SHORT).await;
         downloaded?;
         Content::read(part.path(), &format!("the committed rows of {pod}"), self.has_extensions()).await?;

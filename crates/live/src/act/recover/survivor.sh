@@ -5,6 +5,7 @@ set -eu
 . /etc/rqlite/env.sh
 copy=${data%/*}/copy
 trial=${data%/*}/trial
+aside=${data%/*}/aside-$(date -u +%Y%m%dT%H%M%SZ)
 
 # A recovery needs only the log and the snapshots. These don't change without a leader.
 pack() {
@@ -56,12 +57,14 @@ try_recovery() {
   fi
 }
 
-# restart: ends the container a moment after this script.
+# restart: ends the container a moment after this script. After SIGTERM, rqlited would store any damage in a snapshot.
 restart() {
   sync
   find_main
+  # While start.sh waits, it ignores SIGABRT, and kills its own rqlited.
+  case $(tr '\0' ' ' </proc/1/cmdline) in *start.sh*) signal=TERM ;; *) signal=ABRT ;; esac
   # shellcheck disable=SC2086 # there may be several
-  (sleep 1 && kill $main) </dev/null >/dev/null 2>&1 &
+  (sleep 1 && kill -$signal $main) </dev/null >/dev/null 2>&1 &
 }
 
 # A peers.json without its restart would take effect much later, so these tasks go on if rqchart is interrupted.
@@ -80,6 +83,8 @@ receive)
 lead-with-copy)
   [ ! -s "$data/raft.db" ] || { echo 'this pod has data of its own' >&2 && exit 1; }
   write_peers "$copy"
+  # Its log may be the only file that is lost.
+  [ -z "$(find "$data" -type f -size +0 ! -name 'rqchart-*')" ] || { mkdir "$aside" && mv "$data" "$aside"; }
   rm -rf "$data"
   mv "$copy" "$data"
   restart

@@ -55,10 +55,11 @@ impl Release {
             self.scale_back().await?;
             self.options.step("Waiting for all pods");
             if let Some(pod) = &restore.broken_pod {
-                return Err(Error::failed(format!("{pod} can't open its data, so it needs a new disk")));
+                return Err(Error::failed(format!("{pod} can't take it, so it needs a repair")));
             }
             let mut current = self.wait_for_all_pods().await?;
             self.note_second_difference(&mut current.seen, None).await?;
+            self.note_failed_repairs(&mut current, Vec::new()).await?;
             self.check_nodes(&current, restore, limit).await
         };
         let advice = format!("The backup is loaded. This shows what is left to do: {}", self.commands().status());
@@ -81,7 +82,7 @@ impl Release {
     }
 
     /// Sends a write, because `backup.automatic` uploads only after one, and `/boot` is none. Returns whether it has written.
-    async fn start_upload(&self) -> Result<bool> {
+    pub(in crate::act) async fn start_upload(&self) -> Result<bool> {
         let current = self.observe().await?;
         let (leader, state) = current.leader()?;
         // The first write of a new cluster overwrites the upload of its predecessor.

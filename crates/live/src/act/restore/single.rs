@@ -64,7 +64,7 @@ impl Release {
     }
 
     /// Gives the StatefulSets the sizes that they remember, if any, and removes the annotations of the restore.
-    pub(super) async fn scale_back(&self) -> Result<()> {
+    pub(in crate::act) async fn scale_back(&self) -> Result<()> {
         // The voters come last, so that their annotation stays until all is done.
         for set in self.sets.iter().rev() {
             let found = self.options.retry(|| self.api.get::<StatefulSet>(&set.name)).await?;

@@ -24,7 +24,7 @@ impl Release {
     pub(super) async fn store_staged_wals(&self) -> Result<u64> {
         let current = self.options.retry_for(RETRIES, || self.observe()).await?;
         // A new cluster must stay without a write, which would upload its empty database.
-        if current.seen.states().all(|(_, state)| state.write_index <= state.snapshot_index) {
+        if current.seen.states().all(|(_, state)| state.has_stored_all_writes()) {
             return Ok(0);
         }
         let write = async {

@@ -36,8 +36,8 @@ impl<'a> Connection<'a> {
     }
 
     /// The same without a snapshot, so that neither a read nor a write can prevent it. The node first writes a copy to its volume.
-    pub(crate) async fn back_up_by_copy(self, must_lead: bool) -> Result<Download<'a>> {
-        self.download(must_lead, "fmt=delete&", Encoding::Plain).await
+    pub(crate) async fn back_up_by_copy(self, must_lead: bool, encoding: Encoding) -> Result<Download<'a>> {
+        self.download(must_lead, "fmt=delete&", encoding).await
     }
 
     async fn download(mut self, must_lead: bool, options: &str, encoding: Encoding) -> Result<Download<'a>> {

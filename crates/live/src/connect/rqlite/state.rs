@@ -52,6 +52,8 @@ pub(crate) struct NodeState {
     pub(crate) uploads: bool,
     /// Whether `hold-uploads.sh` holds its uploads back.
     pub(crate) holds_uploads: bool,
+    /// Whether `space.sh` has found no room for two copies of the database.
+    pub(crate) lacks_room_for_copy: bool,
     /// The last upload of this process.
     pub(crate) last_upload: Option<Timestamp>,
     /// The `write_index` of that upload.
@@ -101,6 +103,8 @@ impl NodeState {
         let (pages, destination) =
             (&store["sqlite3"]["mem_stats"], text(&status["auto_backups"]["upload_destination"]));
         let lock = &store["snapshot_cas"];
+        // The pod's scripts leave empty files among the extensions.
+        let has_sign = |sign: &str| items(&status["extensions"]["names"]).any(|name| name == sign);
         Ok(Self {
             version: text(&status["build"]["version"]).trim_start_matches('v').to_owned(),
             address: text(&store["addr"]),
@@ -137,13 +141,19 @@ impl NodeState {
             uploaded_index: text(&status["auto_backups"]["last_index"]).parse().unwrap_or_default(),
             upload_interval: text(&status["auto_backups"]["upload_interval"]).parse().unwrap_or_default(),
             uploads: status["auto_backups"].is_object(),
-            holds_uploads: items(&status["extensions"]["names"]).any(|name| name == "rqchart-uploads-held"),
+            holds_uploads: has_sign("rqchart-uploads-held"),
+            lacks_room_for_copy: has_sign("rqchart-no-room-for-copy"),
             last_upload: last_upload.filter(|time| *time > Timestamp::UNIX_EPOCH), // Go's zero time is in the year 1
         })
     }
 
     pub(crate) fn has_data(&self) -> bool {
         !self.members.is_empty()
+    }
+
+    /// Whether its last snapshot has each write that it has applied.
+    pub(crate) fn has_stored_all_writes(&self) -> bool {
+        self.write_index <= self.snapshot_index
     }
 
     /// Whether it counts itself as a voter.

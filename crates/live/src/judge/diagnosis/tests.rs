@@ -1,14 +1,16 @@
-use super::examples::cluster;
+use super::examples::{changed_cluster, cluster};
+use super::remedy::Choice;
 use super::*;
 use crate::judge::comparison::Comparison;
 use crate::judge::status::Status;
 
 /// The states whose combinations are all tested. `examples` explains the letters.
-const STATES: &str = "IOESDMUVX-";
+const STATES: &str = "IOESDMRUVX-";
 /// The pods whose database SQLite calls intact.
 const INTACT: &str = "IOES";
 
-/// Returns each combination for one, three and five voters. Of five, only the first pod has a position that matters.
+/// Returns each combination for one, three and five voters. Of five, only the first pod has a position that matters, and
+/// none is `R`.
 fn combinations() -> Vec<String> {
     let extend = |patterns: Vec<String>, is_sorted: bool| -> Vec<String> {
         let longer = |pattern: &String| {
@@ -19,7 +21,7 @@ fn combinations() -> Vec<String> {
         patterns.iter().flat_map(longer).collect()
     };
     let of_size = |size: usize| (0..size).fold(vec![String::new()], |patterns, _| extend(patterns, size == 5));
-    [1, 3, 5].into_iter().flat_map(of_size).collect()
+    [1, 3, 5].into_iter().flat_map(of_size).filter(|pattern| pattern.len() < 5 || !pattern.contains('R')).collect()
 }
 
 fn letter(pattern: &str, pod: &str) -> char {
@@ -32,7 +34,7 @@ fn count(pattern: &str, letters: &str) -> usize {
 
 #[test]
 fn there_are_all_combinations() {
-    assert_eq!(combinations().len(), 10 + 1000 + 10 * 715);
+    assert_eq!(combinations().len(), 11 + 1331 + 10 * 715);
 }
 
 #[test]
@@ -51,7 +53,7 @@ fn no_disk_is_deleted_unless_an_intact_copy_stays_and_can_fill_it() {
             let has_majority =
                 (count(&pattern, same_rows) - usize::from(same_rows.contains(victim))) * 2 > pattern.len();
             // Without a majority, only damaged copies with no more rows are outranked.
-            let outranked = if kept == 'E' { "X-" } else { "DX-" };
+            let outranked = if kept == 'E' { "X-" } else { "DRX-" };
             let outranks_all = count(&pattern, same_rows) + count(&pattern, outranked) == pattern.len();
             assert!(has_majority || outranks_all && outranked.contains(victim), "{pattern}: {pod} from {source}");
         }
@@ -65,14 +67,18 @@ fn no_advised_command_deletes_the_last_intact_copy() {
         let diagnosis = diagnose(&seen, &copies);
         let next = diagnosis.next().unwrap_or_default();
         if let Some((_, pod)) = next.split_once("--rebuild ") {
-            assert!(diagnosis.check_deletion(pod).is_ok() && !diagnosis.is_contested(pod), "{pattern}: {next}");
+            assert!(
+                diagnosis.check_deletion(pod).is_ok() && diagnosis.damaged_with_more_rows().is_none(),
+                "{pattern}: {next}"
+            );
         } else if next.contains(" && ") {
-            let origin = letter(&pattern, diagnosis.origins()[0].pod());
+            let origin = letter(&pattern, diagnosis.sources()[0].pod);
             assert!(INTACT.contains(origin) || pattern == "X", "{pattern}: {next}");
         } else if next.contains(" restore ") {
             assert_eq!(count(&pattern, "DM"), pattern.len(), "{pattern}: {next}");
         } else {
-            assert!(next.is_empty() || next.contains(" backup ") || next.contains(" status "), "{pattern}: {next}");
+            let keeps_disks = [" backup ", " status ", " recover "].iter().any(|command| next.contains(command));
+            assert!(next.is_empty() || keeps_disks, "{pattern}: {next}");
         }
         assert!(!diagnosis.message().unwrap_or_default().contains("rqchart "), "{pattern}: a choice is no command");
     }
@@ -86,13 +92,13 @@ fn damage_is_never_healthy_and_each_diagnosis_has_a_next_command() {
         let mut status = Status { is_healthy: true, may_fail: seen.margin(), ..Status::default() };
         status.add_comparison(&rows);
         let kinds_of_rows = ["ISU", "OV", "E"].iter().filter(|letters| count(&pattern, letters) > 0).count();
-        let has_trouble = count(&pattern, "DMX") > 0 || kinds_of_rows > 1 && seen.leader().is_some();
+        let has_trouble = count(&pattern, "DMRX") > 0 || kinds_of_rows > 1 && seen.leader().is_some();
         assert_eq!(status.is_healthy, !has_trouble, "{pattern}");
         assert!(status.problems.iter().all(|problem| problem.next.starts_with("rqchart ")), "{pattern}");
         let spare = (count(&pattern, "IOESUV")).saturating_sub(pattern.len() / 2 + 1);
         assert!(status.may_fail <= Some(spare), "{pattern}");
         // Programs from before `problem` see the damage, too.
-        assert!(rows.equal.iter().all(|pod| !"DMX".contains(letter(&pattern, pod))), "{pattern}");
+        assert!(rows.equal.iter().all(|pod| !"DMRX".contains(letter(&pattern, pod))), "{pattern}");
         assert_eq!(rows.equal.len() + rows.different.len() + rows.not_compared.len(), pattern.len(), "{pattern}");
     }
 }
@@ -106,7 +112,7 @@ fn the_rebuilds_come_to_an_end() {
             let diagnosis = diagnose(&seen, &copies);
             let Remedy::Rebuild(pod) = diagnosis.remedy else { break };
             let (at, source) =
-                (pod[2..].parse::<usize>().unwrap(), letter(&pattern, diagnosis.source_without(pod).unwrap()));
+                (pod[2..].parse::<usize>().unwrap(), letter(&pattern, diagnosis.donor_for(pod).unwrap()));
             pattern.replace_range(at..=at, &source.to_string());
             assert!(round < start.len(), "{start} never ends");
         }
@@ -139,20 +145,38 @@ fn each_kind_of_damage_has_its_step() {
         ("DIB", "Lead"),
         ("DDD+I", "Reload"),
         ("ID", "Reload"),
-        ("R", "Reload"),
+        ("R", r#"Repair(StartFromSnapshot, "a-0")"#),
+        ("Y", r#"Repair(StartFromSnapshot, "a-0")"#),
+        ("RRI", r#"Repair(StartFromSnapshot, "a-0")"#),
+        ("IYX", r#"Repair(StartFromSnapshot, "a-1")"#),
+        ("IIR", "Rebuild a-2 from a-0"),
+        ("IIA", "Rebuild a-2 from a-0"),
+        ("L", "StartOver"),
+        ("N", r#"Repair(Reindex, "a-0")"#),
+        ("DND", r#"Repair(Reindex, "a-1")"#),
+        ("NNI", "Rebuild a-0 from a-2"),
+        ("P", "Reload"),
+        ("Z", "Restore"),
+        ("ZZZ", "StartOver"),
+        ("XXZ", "StartOver"),
+        ("EXX", "StartOver"),
+        ("SXX", "StartOver"),
+        ("IX-", "Wait"),
+        ("DKK", "Decide(FewerRows)"),
+        ("ZKK", "StartOver"),
         ("X", "Reload"),
         ("D", "Restore"),
         ("DDM", "Restore"),
-        ("RDM", "Decide(FewerRows)"),
+        ("RDM", r#"Repair(StartFromSnapshot, "a-0")"#),
         ("DDE", "Decide(FewerRows)"),
         ("EED", "Decide(FewerRows)"),
         ("IIM", "Decide(FewerRows)"),
         ("IOD", "Decide(NoMajority)"),
         ("IOE", "Decide(NoMajority)"),
-        ("IXX", "Decide(StartOver)"),
-        ("DDX", "Decide(StartOver)"),
-        ("SSO", "Decide(StartOver)"),
-        ("SSB", "Decide(StartOver)"),
+        ("IXX", r#"Recover(Some("a-0"))"#),
+        ("DDX", "StartOver"),
+        ("SSO", "StartOver"),
+        ("SSB", "StartOver"),
         ("UUU", "Verify"),
         ("VVI", "Verify"),
         ("DI-", "Wait"),
@@ -181,18 +205,48 @@ fn a_pod_is_not_rebuilt_twice_for_other_rows() {
 }
 
 #[test]
-fn a_load_is_preceded_by_saving_each_copy_that_is_not_outranked() {
-    for (pattern, best, others) in [
-        ("DDI", Some("a-2"), &[][..]),
-        ("OII", Some("a-1"), &[]),
-        ("IIM", Some("a-0"), &["a-2"]),
-        ("EDD", Some("a-0"), &["a-1"]),
-        ("DOI", Some("a-1"), &["a-0", "a-2"]),
-        ("DDM", None, &["a-0", "a-2"]),
+fn a_repair_that_has_failed_is_not_advised_again() {
+    for (pattern, entry, expected) in [
+        ("R", "restart/a-0", Remedy::Decide(Choice::FewerRows)),
+        ("RRI", "restart/a-0", Remedy::Repair(InPlace::StartFromSnapshot, "a-1")),
+        ("Y", "restart/a-0", Remedy::Reload),
+        ("N", "reindex/a-0", Remedy::Reload),
     ] {
-        let (seen, copies) = cluster(pattern, None);
+        let (seen, copies) =
+            changed_cluster(pattern, None, |seen| _ = seen.sets[0].failed_repairs.insert(entry.to_owned()));
+        assert_eq!(diagnose(&seen, &copies).remedy, expected, "{pattern}");
+    }
+}
+
+#[test]
+fn a_restore_is_given_up_if_it_has_scaled_the_best_disks_away() {
+    for (pattern, has_begun_load, is_given_up) in
+        [("DKK", false, true), ("ZKK", false, true), ("XKK", false, true), ("RKK", false, false), ("DKK", true, false)]
+    {
+        let (seen, copies) = changed_cluster(pattern, None, |seen| {
+            (seen.sets[0].replicas_before_restore, seen.sets[0].has_begun_load) = (Some(3), has_begun_load);
+        });
+        assert_eq!(diagnose(&seen, &copies).remedy == Remedy::GiveRestoreUp, is_given_up, "{pattern}");
+    }
+}
+
+#[test]
+fn only_a_disk_whose_rows_are_in_an_intact_majority_is_redundant() {
+    for pattern in combinations() {
+        let (seen, copies) = cluster(&pattern, None);
         let diagnosis = diagnose(&seen, &copies);
-        assert_eq!(diagnosis.origins().first().map(|origin| origin.pod()), best, "{pattern}");
-        assert_eq!(diagnosis.unranked(best), others, "{pattern}");
+        for pod in seen.pods.iter().filter(|pod| diagnosis.is_redundant(&pod.name)) {
+            let same_rows =
+                ["ISU", "OV", "E"].into_iter().find(|letters| letters.contains(letter(&pattern, &pod.name)));
+            assert!(same_rows.is_some_and(|letters| count(&pattern, letters) * 2 > pattern.len()), "{pattern}");
+        }
+    }
+}
+
+#[test]
+fn healthy_pods_and_disks_that_are_scaled_away_are_not_downloaded_without_a_reason() {
+    for pattern in ["III", "IKK", "II-"] {
+        let (_, copies) = cluster(pattern, None);
+        assert!(copies.pods.iter().all(|copy| !copy.is_downloaded && copy.log.is_none()), "{pattern}");
     }
 }

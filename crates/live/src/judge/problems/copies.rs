@@ -1,9 +1,8 @@
 //! The problems of the pods' copies of the database. Without `--rows`, only exits and failed transfers show them.
 
 use super::{Problem, ProblemKind};
-use crate::judge::diagnosis::{Diagnosis, Remedy, diagnose};
+use crate::judge::diagnosis::Diagnosis;
 use crate::judge::spare::check_rebuild;
-use crate::observe::copies::Copies;
 use crate::observe::observation::{Fault, Observation, SeenPod};
 
 impl Problem {
@@ -14,7 +13,7 @@ impl Problem {
             Self::error(ProblemKind::DataDamaged, message, next)
         } else if diagnosis.seen.stuck_member().is_some() {
             Self::error(ProblemKind::CannotCatchUp, message, next)
-        } else if diagnosis.wrong().is_empty() {
+        } else if diagnosis.pods_to_repair().is_empty() {
             Self::warning(ProblemKind::NotChecked, message, next)
         } else {
             Self::error(ProblemKind::RowsDiffer, message, next)
@@ -23,18 +22,22 @@ impl Problem {
 }
 
 /// Returns the problem of a pod that can't open its data.
-pub(super) fn cannot_open(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
+pub(super) fn cannot_open(seen: &Observation, pod: &SeenPod, last_words: &str) -> Problem {
     let (name, commands) = (&pod.name, &seen.commands);
-    if seen.leader().is_none() {
-        let copies = Copies::unchecked(seen);
-        let diagnosis = diagnose(seen, &copies);
-        // Otherwise the quorum can return without this pod, and that comes first.
-        return Problem::from_diagnosis(&diagnosis).filter(|_| !matches!(diagnosis.remedy, Remedy::Wait(_)));
-    }
-    // `recover` checks the other copies before it deletes a disk.
+    // `recover` checks the other pods, and saves the disk before it deletes it.
     let next = if check_rebuild(seen, name).is_ok() { commands.rebuild(name) } else { commands.status_rows() };
-    let message = format!("rqlited can't open the data of {name}, and exits at every start");
-    Some(Problem::error(ProblemKind::DataDamaged, message, next))
+    let message = format!("rqlited can't open the data of {name}, and exits at every start: {last_words}");
+    Problem::error(ProblemKind::DataDamaged, message, next)
+}
+
+pub(super) fn ahead_of_leader(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
+    let (leader, _) = seen.leader().filter(|_| pod.is_ahead_of_leader)?;
+    let message = format!(
+        "the snapshot of {} is beyond the log of {}, as after volumes have returned to an earlier state. So it has other rows, and \
+         skips new writes",
+        pod.name, leader.name
+    );
+    Some(Problem::error(ProblemKind::AheadOfLeader, message, seen.commands.status_rows()))
 }
 
 pub(super) fn damaged_snapshot(seen: &Observation, pod: &SeenPod) -> Option<Problem> {

@@ -1,6 +1,7 @@
 //! The problems of disks and PersistentVolumeClaims.
 
 use rqchart_core::internal::Operation;
+use rqchart_core::internal::plan::quoted;
 
 use super::{Problem, ProblemKind, copies, kube_nodes};
 use crate::connect::rqlite::NodeState;
@@ -12,7 +13,7 @@ pub(super) fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     let (name, commands) = (&pod.name, &seen.commands);
     match pod.fault.as_ref()? {
         Fault::FullDisk => Some(lack_of_room(seen, pod, format!("{name} has stopped because its disk is full"))),
-        Fault::DamagedData => copies::cannot_open(seen, pod),
+        Fault::CannotOpenData(last_words) => Some(copies::cannot_open(seen, pod, last_words)),
         Fault::InitSql(reason) => {
             let next = format!("correct it, and run {}", commands.rqchart("apply", "-f VALUES"));
             Some(Problem::error(ProblemKind::InitSqlFailed, format!("the SQL of initSql fails: {reason}"), next))
@@ -69,6 +70,17 @@ pub(super) fn deleted_claim(seen: &Observation, pod: &SeenPod) -> Option<Problem
         return Some(Problem::error(ProblemKind::ClaimDeleted, message, next));
     }
     Some(Problem::warning(ProblemKind::ClaimDeleted, message, next))
+}
+
+pub(super) fn data_set_aside(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
+    let folders: Vec<_> = pod.set_aside.iter().map(|folder| quoted(folder)).collect();
+    let (name, folders) = (&pod.name, folders.join(" "));
+    let message = format!("{name} has earlier data in {folders}, which may have rows that the cluster lacks");
+    let exec = format!("{} -c {} --", seen.commands.kubectl(&format!("exec {name}")), seen.set_of(pod).container);
+    let next = format!(
+        "if you may need those rows, save them: {exec} tar -cf - {folders} >{name}.tar\nThen free their room: {exec} rm -r {folders}"
+    );
+    (!pod.set_aside.is_empty()).then(|| Problem::warning(ProblemKind::DataSetAside, message, next))
 }
 
 pub(super) fn small_claims(seen: &Observation) -> Option<Problem> {

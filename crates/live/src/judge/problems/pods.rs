@@ -37,6 +37,7 @@ fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
         .or_else(|| crashes::cause(seen, pod))
         .or_else(|| start::cause(seen, pod))
         .or_else(|| copies::cannot_catch_up(seen, pod))
+        .or_else(|| copies::ahead_of_leader(seen, pod))
 }
 
 pub(super) fn absence(seen: &Observation, pod: &SeenPod) -> Option<Problem> {

@@ -168,14 +168,12 @@ fn a_disk_needs_room_for_a_snapshot() {
         (sized([150, 500, 10_000, 10_240]), "DatabaseLarge: rqchart apply --reuse-values --set storage.size=20Gi"),
         (sized([150, 70, 90_000, 400]), "DiskNearlyFull: rqchart recover --move a-0"),
         (ended(sized([10, 300, 352, 400]), 1, Fault::FullDisk), ENLARGE),
-        (ended(spread(), 1, Fault::DamagedData), "DataDamaged: rqchart recover --rebuild a-1"),
-        (cluster("IXX", None).0, "DataDamaged: rqchart backup --without-leader -o rescued.sqlite"),
+        (ended(spread(), 1, Fault::CannotOpenData(String::new())), "DataDamaged: rqchart recover --rebuild a-1"),
+        (cluster("IXX", None).0, "DataDamaged: rqchart status --rows"),
+        (cluster("IIA", None).0, "AheadOfLeader: rqchart status --rows"),
         (cluster("IIB", None).0, "CannotCatchUp: rqchart recover"),
         (spread().with(&[1], |pod| pod.fault = Some(Fault::DamagedSnapshot)), "DataDamaged: rqchart status --rows"),
-        (
-            ended(healthy(1, 0), 0, Fault::DamagedData),
-            "DataDamaged: rqchart backup --without-leader -o rescued.sqlite && rqchart restore --from rescued.sqlite",
-        ),
+        (ended(healthy(1, 0), 0, Fault::CannotOpenData(String::new())), "DataDamaged: rqchart status --rows"),
     ] {
         assert_eq!(advice(&seen), expected);
     }

@@ -1,5 +1,6 @@
 //! A proposed repair, as plain data.
 
+use crate::judge::diagnosis::InPlace;
 use crate::observe::observation::{Observation, SeenPod};
 
 /// A proposed repair. Nothing has changed yet.
@@ -46,6 +47,10 @@ pub(crate) enum Action {
     Rebuild(String, Refill),
     /// Let this voter lead, because a member can't get its rows from the leader.
     Lead(String),
+    /// Repair the database of a pod with what its own disk has.
+    Repair(InPlace, String),
+    /// Bring back the pods that an unfinished restore has scaled away.
+    GiveRestoreUp,
     /// Wait for the end of a repair that was interrupted.
     Finish,
     /// Create these pods, which wait for their turn.
@@ -62,6 +67,8 @@ pub(crate) struct Refill {
     pub(crate) source: String,
     /// The other voters that could win an election instead. `None` if the copy of one of them isn't known to be right.
     pub(crate) rivals: Option<Vec<String>>,
+    /// Whether the rows of the old disk were compared, and are all in an intact quorum.
+    pub(crate) is_redundant: bool,
 }
 
 /// Kubernetes nodes that won't return, and what is given up with them.

@@ -16,7 +16,7 @@ pub(crate) fn is_rebuilt(diagnosis: &Diagnosis<'_>, name: &str) -> bool {
 
 pub(crate) fn rebuild(diagnosis: &Diagnosis<'_>, name: &str) -> Result<Recovery> {
     let pod = wanted_pod(diagnosis.seen, name)?;
-    let is_fine = diagnosis.is_right(name) && !diagnosis.differs(name) && !pod.is_losing_disk();
+    let is_fine = diagnosis.is_trusted(name) && !diagnosis.differs(name) && !pod.is_losing_disk();
     let refill = refill(diagnosis, name)?;
     if is_fine {
         return Err(Error::refused(format!(
@@ -28,15 +28,12 @@ pub(crate) fn rebuild(diagnosis: &Diagnosis<'_>, name: &str) -> Result<Recovery>
         "The pod {name} and its disk are deleted. It gets all rows from {}, like a new member.",
         refill.source
     ));
-    let risk = if !pod.has_data() {
-        format!("The data of {name} can't be saved first. A majority of the voters has all confirmed rows.")
-    } else if diagnosis.is_contested(name) {
-        format!(
-            "{name} has MORE rows than {}. They are gone from the cluster. Its data is saved in a file first.",
-            refill.source
-        )
+    let risk = if diagnosis.has_more_rows(name) {
+        format!("{name} has MORE rows than {}. They are gone from the cluster. Its disk is saved first.", refill.source)
+    } else if refill.is_redundant {
+        format!("Until {name} has caught up, the cluster can lose one voter fewer.")
     } else {
-        format!("Rows that only {name} has are gone from the cluster. Its data is saved in a file first.")
+        format!("Rows that only {name} has are gone from the cluster. Its disk is saved first.")
     };
     let source = refill.source.clone();
     Ok(with_source(
@@ -52,8 +49,9 @@ pub(super) fn refill(diagnosis: &Diagnosis<'_>, name: &str) -> Result<Refill> {
     let (_, leader) = diagnosis.seen.leader().ok_or_else(Error::cluster_changed)?;
     let rivals = leader.voters().map(|voter| voter.id.as_str());
     let rivals: Vec<_> = rivals.filter(|id| ![name, source].contains(id) && diagnosis.seen.is_in_contact(id)).collect();
-    let are_right = rivals.iter().all(|rival| diagnosis.sources().any(|source| source == *rival));
-    Ok(Refill { source: source.to_owned(), rivals: are_right.then(|| rivals.into_iter().map(str::to_owned).collect()) })
+    let are_donors = rivals.iter().all(|rival| diagnosis.donors().contains(rival));
+    let rivals = are_donors.then(|| rivals.into_iter().map(str::to_owned).collect());
+    Ok(Refill { source: source.to_owned(), rivals, is_redundant: diagnosis.is_redundant(name) })
 }
 
 /// Adds what a proposal must say about the voter that fills a disk.
@@ -82,7 +80,7 @@ pub(crate) fn other_leader(diagnosis: &Diagnosis<'_>, member: &str) -> Result<Re
     let refusal = || {
         diagnosis.explain(Error::refused(format!("no other voter is known to be able to fill the disk of {member}")))
     };
-    let source = diagnosis.source_without(&leader.name).ok_or_else(refusal)?;
+    let source = diagnosis.donor_for(&leader.name).ok_or_else(refusal)?;
     let mut summary = diagnosis.evidence();
     summary.push(format!("{member} gets its rows from {source}. No disk is deleted."));
     let risk = "A transfer of rows that is still running starts again.".to_owned();

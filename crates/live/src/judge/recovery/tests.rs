@@ -6,6 +6,7 @@ use crate::observe::copies::Copies;
 use crate::observe::integrity::Integrity;
 use crate::observe::observation::examples::{healthy, spread};
 use crate::observe::observation::{Phase, Reach};
+use crate::observe::stored_snapshot::Snapshot;
 
 /// Returns `SURVIVOR > LEADER`, or the error.
 fn decided(seen: &Observation, choice: Option<&str>) -> String {
@@ -44,15 +45,14 @@ fn a_choice_must_not_be_behind() {
 }
 
 #[test]
-fn a_damaged_pod_survives_only_if_its_log_is_newer() {
-    for (last_index, expected, is_risk) in [(100, "a-4", false), (101, "a-3", true)] {
+fn a_damaged_pod_is_no_survivor() {
+    for (last_index, expected) in [(100, Some("a-4")), (101, None)] {
         let seen = lost(5, 0, &[0, 1, 2]).with_state(&[3], |state| state.last_entry = (2, last_index));
         let mut copies = Copies::unchecked(&seen);
         copies.pods[3].database = Integrity::Damaged("is damaged".to_owned());
-        let Recovery { action, risks, .. } =
-            prefer_intact_survivor(&diagnose(&seen, &copies), propose(&seen, None).unwrap());
-        assert_eq!(action, Action::Survive { survivor: expected.to_owned(), leader: expected.to_owned() });
-        assert_eq!(risks.contains(&"The database of a-3 is damaged.".to_owned()), is_risk);
+        let action = follow_diagnosis(&diagnose(&seen, &copies), propose(&seen, None)).map(|it| it.action);
+        let survive = |pod: &str| Action::Survive { survivor: pod.to_owned(), leader: pod.to_owned() };
+        assert_eq!(action.ok(), expected.map(survive));
     }
 }
 
@@ -87,7 +87,7 @@ fn an_interrupted_repair_is_finished() {
 #[test]
 fn a_rebuild_needs_a_quorum_and_the_right_rows_without_the_pod() {
     let decide = |(seen, copies): &(Observation, Copies)| match rebuild(&diagnose(seen, copies), "a-1") {
-        Ok(Recovery { action: Action::Rebuild(_, Refill { source, rivals }), suspects, .. }) => {
+        Ok(Recovery { action: Action::Rebuild(_, Refill { source, rivals, .. }), suspects, .. }) => {
             format!("from {source}, or {rivals:?}; {suspects:?}")
         }
         other => other.unwrap_err().to_string(),
@@ -97,7 +97,7 @@ fn a_rebuild_needs_a_quorum_and_the_right_rows_without_the_pod() {
         ("IXI", "from a-0"),
         ("I-I", "from a-0"),
         ("IMI", "from a-0"),
-        ("DDI", "from a-2, or None; []"),
+        ("DDI", r#"from a-2, or None; ["a-0", "a-1"]"#),
         ("SOI", r#"from a-2, or None; ["a-0"]"#),
         ("SOS", "no other voter has an intact snapshot"),
         ("III", "a-1 works and has the same rows"),
@@ -116,6 +116,15 @@ fn a_rebuild_needs_a_quorum_and_the_right_rows_without_the_pod() {
     let (seen, copies) = cluster("IOI", None);
     let by_hand = seen.with(&[1], |pod| pod.claim.as_mut().unwrap().is_provisioned = false);
     assert!(decide(&(by_hand, copies)).starts_with("the volume of data-a-1 was made by hand"));
+}
+
+#[test]
+fn an_unfinished_rebuild_gets_another_leader_if_this_one_cannot_send_its_snapshot() {
+    let (mut seen, mut copies) = cluster("SIB", None);
+    (seen.sets[0].recovering, seen.pods[2].failed_snapshots) = (Some("a-2".to_owned()), 0);
+    copies.pods[0].snapshot = Snapshot::Checked(Integrity::Damaged("is damaged".to_owned()));
+    let recovery = follow_diagnosis(&diagnose(&seen, &copies), propose(&seen, None)).unwrap();
+    assert_eq!(recovery.action, Action::Lead("a-1".to_owned()));
 }
 
 #[test]

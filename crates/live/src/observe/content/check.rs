@@ -26,22 +26,30 @@ const REPLACEABLE_FUNCTIONS: [&str; 3] = ["lower", "upper", "like"];
 pub(crate) enum Finding {
     #[default]
     None,
+    /// There is none, but SQLite lacks an extension to check some tables.
+    Incomplete,
     /// It is about an index whose collation SQLite lacks, so the check has used a stand-in.
     Collation(String),
     /// It is about an index with a function or collation that an extension can replace.
     Replaceable(String),
+    /// An index doesn't fit the rows of its table.
+    Index(String),
     Damage(String),
 }
 
 impl Finding {
     /// Returns the state of the file. `in_pod` is the result of its own node's check, which has the extensions.
+    /// Its finding counts only for the parts that SQLite can't check here.
     pub(crate) fn judge(&self, has_extensions: bool, in_pod: Option<&Integrity>) -> Integrity {
         match (self, in_pod.filter(|result| !result.is_unknown())) {
+            (Self::None, _) => Integrity::Intact,
             (_, Some(damaged @ Integrity::Damaged(_))) => damaged.clone(),
             (Self::Collation(evidence) | Self::Replaceable(evidence), None) if has_extensions => {
                 Integrity::Unknown(format!("without its extensions, SQLite says that it {evidence}"))
             }
-            (Self::Damage(evidence), _) | (Self::Replaceable(evidence), None) => Integrity::Damaged(evidence.clone()),
+            (Self::Damage(evidence) | Self::Index(evidence), _) | (Self::Replaceable(evidence), None) => {
+                Integrity::Damaged(evidence.clone())
+            }
             // rqlited can't use an index either whose collation it lacks. `needs` warns of that.
             _ => Integrity::Intact,
         }
@@ -54,6 +62,7 @@ pub(super) fn find(database: &Connection, tables: &[String], lacks_tokenizer: bo
     let mut check = Check { database, indexes: BTreeMap::new(), worst: Finding::None };
     if lacks_tokenizer || !check.run(WHOLE_FILE, &[])? {
         // A table needs an extension, so the others are checked one by one. Its own rows are still read for their sum.
+        check.worst = check.worst.max(Finding::Incomplete);
         for table in tables {
             check.run(ONE_TABLE, &[table])?;
         }
@@ -115,5 +124,5 @@ fn kind_of_findings(database: &Connection, index: &String) -> rusqlite::Result<f
     let has_function = |sql: &String| REPLACEABLE_FUNCTIONS.iter().any(|function| has_word(sql, function));
     let is_replaceable = collations.iter().any(|name| name == "NOCASE")
         || names(database, definitions, &[index])?.iter().any(has_function);
-    Ok(if is_replaceable { Finding::Replaceable } else { Finding::Damage })
+    Ok(if is_replaceable { Finding::Replaceable } else { Finding::Index })
 }

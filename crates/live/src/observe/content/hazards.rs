@@ -65,11 +65,12 @@ impl Content {
     }
 
     /// Names the defaults and triggers that explain why a table differs. The time explains only its own columns.
-    /// A random value is often a key, by which a later statement finds its row on one node only.
+    /// A random value is often a key, by which a later statement changes a row on one node only. Nothing explains missing rows.
     pub(crate) fn cause_of_difference(&self, other: &Self, table: &str) -> Option<String> {
         let hazards: Vec<_> = self.hazards.of_table(table).cloned().collect();
         let [own, other] = [self, other].map(|side| side.hazards.other_columns.get(&table.to_ascii_lowercase()));
-        let is_rest_equal = own? == other?;
+        let (own, other) = own.zip(other).filter(|(own, other)| own.rows == other.rows)?;
+        let is_rest_equal = own == other;
         sql::summarize(&hazards, Volatile::Random)
             .or(sql::summarize(&hazards, Volatile::Time).filter(|_| is_rest_equal))
     }
@@ -80,10 +81,23 @@ mod tests {
     use super::*;
 
     async fn content(rows: &str) -> Content {
+        with_default("CURRENT_TIMESTAMP", rows).await
+    }
+
+    async fn with_default(default: &str, rows: &str) -> Content {
         let file = tempfile::NamedTempFile::new().unwrap();
-        let sql = format!("CREATE TABLE T (a, since DEFAULT CURRENT_TIMESTAMP); INSERT INTO t VALUES {rows}");
+        let sql = format!("CREATE TABLE T (a, since DEFAULT {default}); INSERT INTO t VALUES {rows}");
         rusqlite::Connection::open(file.path()).unwrap().execute_batch(&sql).unwrap();
         Examined::read_to_compare(file.path(), "it").await.unwrap().content
+    }
+
+    #[tokio::test]
+    async fn a_random_default_explains_other_values_but_no_missing_row() {
+        let one = with_default("(random())", "(1, 1), (2, 2)").await;
+        for (rows, is_explained) in [("(1, 3), (4, 2)", true), ("(1, 1)", false)] {
+            let other = with_default("(random())", rows).await;
+            assert_eq!(one.cause_of_difference(&other, "T").is_some(), is_explained, "{rows}");
+        }
     }
 
     #[tokio::test]

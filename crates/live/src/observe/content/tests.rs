@@ -168,7 +168,7 @@ fn many_findings_that_an_extension_explains_hide_no_other() {
     );
     assert_eq!(
         examined(&database(&sql)).finding,
-        Finding::Damage("is damaged: row 500 missing from index k".to_owned())
+        Finding::Index("is damaged: row 500 missing from index k".to_owned())
     );
 }
 
@@ -206,4 +206,47 @@ fn a_table_that_needs_an_extension_hides_no_damage_of_another() {
     let schema = "CREATE VIRTUAL TABLE v USING fts4(a, tokenize=porter); CREATE TABLE t (a, b); CREATE INDEX i ON t (a);
         INSERT INTO t VALUES (1, 2); PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 't (a)', 't (b)')";
     assert!(content(&of_an_application(schema)).unwrap_err().contains("missing from index i"));
+}
+
+#[test]
+fn a_pod_alone_decides_only_about_tables_that_cannot_be_checked_here() {
+    let alarm = Integrity::Damaged("fts5: checksum mismatch".to_owned());
+    let own = database("CREATE VIRTUAL TABLE v USING fts5(a); INSERT INTO v VALUES ('a')");
+    let foreign = of_an_application("CREATE VIRTUAL TABLE v USING fts5(a, tokenize=porter)");
+    assert_eq!(
+        [own, foreign].map(|bytes| examined(&bytes).finding.judge(true, Some(&alarm)).is_damaged()),
+        [false, true]
+    );
+}
+
+#[tokio::test]
+async fn rows_that_disagree_with_their_index_are_named_with_both_values() {
+    for (table, expected) in [
+        ("(id INTEGER PRIMARY KEY, code)", "row 7 of p has 'CODE-1' in the table, and 'XODE-1' in the index i"),
+        ("(id PRIMARY KEY, code) WITHOUT ROWID", "row 7 of p has 'CODE-1' in the table, and 'XODE-1' in the index i"),
+    ] {
+        let rows = "INSERT INTO p VALUES (3, 'A'), (7, 'CODE-1')";
+        let mut bytes = database(&format!("CREATE TABLE p {table}; CREATE INDEX i ON p (code); {rows}"));
+        let at = bytes.windows(6).rposition(|window| window == b"CODE-1").unwrap();
+        bytes[at] = b'X';
+        let file = tempfile::NamedTempFile::new().unwrap();
+        fs::write(&file, &bytes).unwrap();
+        assert!(matches!(examined(&bytes).finding, Finding::Index(_)), "{table}");
+        assert_eq!(indexes::list_mismatches(file.path()).await, [expected]);
+    }
+}
+
+#[tokio::test]
+async fn new_indexes_repair_a_page_of_an_index_but_not_of_a_table() {
+    let good = database(&format!("{ROWS} CREATE TABLE u (a UNIQUE); INSERT INTO u VALUES (1)"));
+    let last = good.len() / 4096 - 1;
+    // The pages are counted from 0: the root of t, that of its index, and the index of u.
+    for (page, is_repaired) in [(1, false), (2, true), (last, true)] {
+        let mut bytes = good.clone();
+        bytes[page * 4096..][..4096].fill(0);
+        let file = tempfile::NamedTempFile::new().unwrap();
+        fs::write(&file, &bytes).unwrap();
+        let rebuilt = indexes::rebuild(file.path(), &examined(&bytes).content).await;
+        assert_eq!(rebuilt.map(|it| it.rows()), is_repaired.then_some(501), "page {page}");
+    }
 }

@@ -1,5 +1,6 @@
 //! Finds in events and logs why a pod doesn't run.
 
+use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
@@ -7,24 +8,13 @@ use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
 use super::PATIENCE;
 use crate::connect::release::Release;
 use crate::error::Result;
+use crate::observe::exits;
 use crate::observe::init_sql::InitLog;
 use crate::observe::observation::{Fault, Observation, Phase, SeenPod};
-use crate::observe::{exits, integrity};
 
 const FULL: [&str; 3] = ["the volume is full", "no space left on device", "database or disk is full"];
-const DAMAGED: [&str; 5] = [
-    "panic: log not found",
-    "failed to open store: new log store",
-    "failed to open store: failed to retrieve",
-    "failed to open store: snapshot integrity check failed",
-    "failed to load any existing snapshots",
-];
-/// SQLite's error follows these words.
-const NO_DATABASE: &str = "failed to create on-disk database";
 /// rqlited exits with these words when it first uses a damaged snapshot. That can be at its start, or much later.
 const DAMAGED_SNAPSHOT: &str = "fatal snapshot integrity error";
-/// With these, the same messages come from a setting, and the data may be intact.
-const MISCONFIGURED: [&str; 2] = ["permission denied", "read-only file system"];
 
 /// The reasons of events that say why a pod doesn't start.
 const OBSTACLES: [&str; 4] = ["FailedCreate", "FailedMount", "FailedCreatePodSandBox", "ProvisioningFailed"];
@@ -49,7 +39,9 @@ impl PodFaults {
     pub(super) fn fault_of(self, pod: &SeenPod, is_full: bool) -> Option<Fault> {
         let remembered = self.remembered(pod);
         match self.fault.or(is_full.then_some(Fault::FullDisk)).or(remembered)? {
-            Fault::DamagedSnapshot if !pod.has_data() && pod.leader_while_busy.is_none() => Some(Fault::DamagedData),
+            Fault::DamagedSnapshot if !pod.has_data() && pod.leader_while_busy.is_none() => {
+                Some(Fault::CannotOpenData(DAMAGED_SNAPSHOT.to_owned()))
+            }
             fault => Some(fault),
         }
     }
@@ -85,9 +77,12 @@ impl Release {
             return only(Some(Fault::OutOfMemory { database_bytes }));
         }
         if has_failed(status) {
-            let log = self.log_of_exit(pod, false).await;
+            let mut log = self.log_of_exit(pod, false).await;
+            if exits::has_failed_on_data(&log) && self.has_next_container(pod).await {
+                log = self.log_of_exit(pod, true).await;
+            }
             let deadlock = if exits::has_ended_itself(status) { None } else { self.deadlock(seen, pod, status).await };
-            let fault = deadlock.unwrap_or_else(|| cause_of_exit(pod, &log));
+            let fault = deadlock.unwrap_or_else(|| cause_of_exit(pod, status, &log));
             return PodFaults { has_ended_empty: exits::has_ended_empty(&log), ..only(Some(fault)) };
         }
         let (fault, earlier) = tokio::join!(
@@ -147,12 +142,18 @@ impl Release {
             // A kubelet deletes that log when the next container exits, and updates the pod's status only later.
             log = Some(self.log_of_exit(pod, false).await).filter(|log| exits::shows_exit(log)).unwrap_or_default();
         }
-        match cause_of_exit(pod, &log) {
+        match cause_of_exit(pod, status, &log) {
             Fault::StackOverflow => Some(Fault::StackOverflow),
             _ if !is_new || log.is_empty() => None,
             Fault::FullDisk if self.has_got_room(pod).await => None,
             fault => Some(fault),
         }
+    }
+
+    /// Whether a container has started since the observation. The newest log is then of that one, and has no last words yet.
+    async fn has_next_container(&self, seen: &SeenPod) -> bool {
+        let Ok(Some(pod)) = self.api.get::<Pod>(&seen.name).await else { return false };
+        pod.as_pod().container_status(&self.voters().container).restart_count() > seen.restarts
     }
 
     /// Whether the running container has waited for room on its volume, and has gone on.
@@ -195,11 +196,14 @@ async fn readable(log: impl Future<Output = Result<String>>) -> String {
 }
 
 /// Reads from its log why the container of rqlited has exited.
-fn cause_of_exit(pod: &SeenPod, log: &str) -> Fault {
+fn cause_of_exit(pod: &SeenPod, status: ContainerStatus<'_>, log: &str) -> Fault {
     if !pod.has_large_stacks && exits::has_overflowed_stack(log) {
         return Fault::StackOverflow;
     }
-    let known = InitLog::new(log.to_owned()).restore_failure().map(Fault::Restore).or_else(|| fault_in_log(log));
+    let known = InitLog::new(log.to_owned())
+        .restore_failure()
+        .map(Fault::Restore)
+        .or_else(|| fault_in_log(log, exits::explains_exit(log, status)));
     known.unwrap_or_else(|| Fault::Exits { container: None, lines: exits::last_lines(log) })
 }
 
@@ -245,18 +249,16 @@ fn fault_in_events(events: &[Manifest]) -> Option<Fault> {
     open.max().map(|((_, message), reason)| blocked(reason, message))
 }
 
-fn fault_in_log(log: &str) -> Option<Fault> {
-    let has = |texts: &[&str]| texts.iter().any(|text| log.contains(text));
-    if has(&FULL) {
-        Some(Fault::FullDisk)
-    } else if has(&MISCONFIGURED) {
-        None
-    } else if has(&[DAMAGED_SNAPSHOT]) {
-        Some(Fault::DamagedSnapshot)
-    } else {
-        let has_bad_database = log.lines().any(|line| line.contains(NO_DATABASE) && integrity::is_damage(line));
-        (has(&DAMAGED) || has_bad_database).then_some(Fault::DamagedData)
+/// `explains_exit` says whether the last words of the log are the reason for the exit.
+fn fault_in_log(log: &str, explains_exit: bool) -> Option<Fault> {
+    if FULL.iter().any(|text| log.contains(text)) {
+        return Some(Fault::FullDisk);
     }
+    let last_words = exits::last_lines(log).pop().unwrap_or_default();
+    if log.contains(DAMAGED_SNAPSHOT) && !last_words.contains("permission denied") {
+        return Some(Fault::DamagedSnapshot);
+    }
+    (explains_exit && exits::has_failed_on_data(log)).then_some(Fault::CannotOpenData(last_words))
 }
 
 #[cfg(test)]
@@ -284,7 +286,7 @@ mod tests {
         let seen = seen.with(&[2], |pod| pod.leader_while_busy = Some("a-0".to_owned()));
         for (fault, expected) in [
             (Fault::FullDisk, [false, true, true]),
-            (Fault::DamagedData, [false, true, false]),
+            (Fault::CannotOpenData(String::new()), [false, true, false]),
             (Fault::StackOverflow, [true; 3]),
             (Fault::DamagedSnapshot, [true; 3]),
         ] {
@@ -307,22 +309,26 @@ mod tests {
     }
 
     #[test]
-    fn data_counts_as_damaged_only_if_nothing_else_explains_the_log() {
-        for (log, expected) in [
-            ("panic: log not found", Some(Fault::DamagedData)),
-            ("failed to open store: new log store: invalid database", Some(Fault::DamagedData)),
-            ("failed to open store: new log store: permission denied", None),
-            ("failed to open store: new log store: no space left on device", Some(Fault::FullDisk)),
-            ("start.sh: the volume is full: ending rqlited", Some(Fault::FullDisk)),
-            ("fatal snapshot integrity error, exiting process: CRC32 mismatch", Some(Fault::DamagedSnapshot)),
-            (
-                "failed to open store: failed to create on-disk database: file is not a database",
-                Some(Fault::DamagedData),
-            ),
-            ("failed to open store: failed to create on-disk database: unable to open database file", None),
-            ("flag provided but not defined", None),
+    fn each_exit_while_the_data_is_opened_counts_unless_something_else_explains_it() {
+        let opened = "start.sh: bootstrap\n[store] opening store with node ID a-0, listening on a:4002\n";
+        for (last_words, expected) in [
+            ("panic: log not found\n\ngoroutine 1", "CannotOpenData(\"panic: log not found\")"),
+            ("panic: assertion failed: Page expected to be: 9", "CannotOpenData"),
+            ("unexpected fault address 0x7f\nfatal error: fault\n[signal SIGBUS", "CannotOpenData"),
+            ("failed to open store: list snapshots: unexpected end of JSON input", "CannotOpenData"),
+            ("the words of another version", "CannotOpenData"),
+            ("failed to open store: new log store: permission denied", "None"),
+            ("clustering failure: failed to join cluster", "None"),
+            ("failed to start auto-backups: no bucket", "None"),
+            ("SIGABRT: abort\nPC=0x1", "None"),
+            ("failed to open store: new log store: no space left on device", "FullDisk"),
+            ("start.sh: the volume is full: ending rqlited", "FullDisk"),
+            ("fatal snapshot integrity error, exiting process: CRC32 mismatch", "DamagedSnapshot"),
         ] {
-            assert_eq!(fault_in_log(log), expected, "{log}");
+            let found = format!("{:?}", fault_in_log(&format!("{opened}{last_words}"), true));
+            assert!(found.contains(expected), "{last_words}: {found}");
         }
+        assert!(fault_in_log("start.sh: this disk has rows, but no Raft log", true).is_some());
+        assert_eq!([fault_in_log("flag provided but not defined", true), fault_in_log(opened, false)], [None, None]);
     }
 }

@@ -14,7 +14,8 @@ use serde_json::Value;
 
 use crate::connect::kubernetes::ordinal;
 use crate::observe::observation::{
-    Claim, DIFFERS_AGAIN, Observation, Phase, RECOVERING, SeenPod, SeenSet, has_begun_load, replicas_before_restore,
+    Claim, DIFFERS_AGAIN, FAILED_REPAIRS, Observation, Phase, RECOVERING, SeenPod, SeenSet, has_begun_load,
+    replicas_before_restore,
 };
 use crate::observe::scheduler::{ZONE, has_lost_its_kubelet, has_reason};
 
@@ -41,6 +42,7 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
         has_begun_load: has_begun_load(set),
         recovering: set.annotation(RECOVERING).map(str::to_owned),
         differs_again: set.annotation(DIFFERS_AGAIN).map(str::to_owned),
+        failed_repairs: set.annotation(FAILED_REPAIRS).map_or_default(|it| it.split(',').map(str::to_owned).collect()),
     });
     let ordinal = |pod: &str| ordinal(&set.name, pod);
     let ordinals: BTreeSet<_> =

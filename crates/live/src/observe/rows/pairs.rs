@@ -1,4 +1,4 @@
-//! Compares two nodes at the same log index, also while clients write.
+//! Compares two nodes at the same log index, also while clients write. Their databases must be known to be intact.
 //!
 //! rqlited can't be asked for a backup at an index. But it takes a snapshot before it sends one, and reports that snapshot's index.
 //! So both nodes are asked at about the same time, again and again, and only a pair with one index is hashed or downloaded.
@@ -61,16 +61,6 @@ impl<'a> Pairs<'a> {
     /// Returns the result of checking a pod's pages, if a comparison has downloaded them.
     pub(crate) fn finding(&self, pod: &str) -> Option<&Finding> {
         self.findings.get(pod).or_else(|| self.findings.get(self.twins.get(pod)?))
-    }
-
-    /// Downloads and checks a pod's pages, unless that was done.
-    pub(crate) async fn check(&mut self, pod: &str) -> Result<()> {
-        if self.finding(pod).is_none() {
-            let node = self.current.node(self.twins.get(pod).map_or(pod, String::as_str))?;
-            let examined = examine(node, node.connect().await?.back_up(false, self.encoding).await?).await?;
-            self.findings.insert(node.pod.clone(), examined.finding);
-        }
-        Ok(())
     }
 
     async fn compare(&mut self, node: &Node, other: &Node) -> Result<Option<Gap>> {

@@ -1,4 +1,4 @@
-//! Reads the list that `files.sh` prints, and finds the files of the newest snapshot.
+//! Reads the list that `folder.sh` prints, and finds the files of the newest snapshot.
 
 use serde_json::Value;
 
@@ -6,6 +6,8 @@ use serde_json::Value;
 pub(super) struct Listing {
     /// The databases and WALs, in the order in which they were stored.
     files: Vec<StoredFile>,
+    /// The snapshots that have a description.
+    described: Vec<Vec<u64>>,
     /// The first description of a snapshot that can't be parsed.
     broken_description: Option<String>,
     /// Whether a load has replaced the database since the newest snapshot.
@@ -13,6 +15,8 @@ pub(super) struct Listing {
     /// Whether the database file has changes that are waiting for the next snapshot.
     pub(super) has_staged_files: bool,
     pub(super) is_being_merged: bool,
+    /// The CRC-32C that the database file had at the last snapshot.
+    pub(super) database_checksum: Option<u32>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -38,16 +42,25 @@ impl Listing {
         for (path, text) in lines {
             let json: Value = serde_json::from_str(text).unwrap_or_default();
             match path {
+                "clean_snapshot" => {
+                    listing.database_checksum = json["crc32"].as_u64().and_then(|it| it.try_into().ok());
+                }
                 "wsnapshots/FULL_NEEDED" => listing.is_outdated = true,
                 "wsnapshots/REAP_PLAN" => listing.is_being_merged = true,
                 _ if path.starts_with("wal-staging/") => listing.has_staged_files = true,
-                _ if path.ends_with(".json") && json.is_object() => {}
+                _ if path.ends_with(".json") && json.is_object() => listing.described.push(snapshot_of(path)),
                 _ if path.ends_with(".json") => listing.broken_description = Some(path.to_owned()),
                 _ => listing.files.push(StoredFile { path: path.to_owned(), sidecar: json }),
             }
         }
         listing.files.sort_by_key(|file| (file.snapshot(), !file.is_database(), file.path.clone()));
         Some(listing)
+    }
+
+    /// Whether it has the files of an earlier listing, and at most further WALs.
+    pub(super) fn extends(&self, earlier: &Self) -> bool {
+        let added = self.files.strip_prefix(earlier.files.as_slice());
+        !self.is_being_merged && added.is_some_and(|added| !added.iter().any(StoredFile::is_database))
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -59,16 +72,18 @@ impl Listing {
         if let Some(path) = &self.broken_description {
             return Err(format!("is damaged: {path} is no JSON"));
         }
+        let lacks_description = |file: &&StoredFile| !self.described.contains(&file.snapshot());
+        if let Some(file) = self.files.iter().find(lacks_description) {
+            return Err(format!("is damaged: the meta.json beside {} is missing", file.path));
+        }
         let at = self.files.iter().rposition(StoredFile::is_database).ok_or("is damaged: its data.db is missing")?;
         Ok(Parts { superseded: &self.files[..at], database: &self.files[at], wals: &self.files[at + 1..] })
     }
 }
 
 impl StoredFile {
-    /// Returns the term, the index and the time, which are the name of its folder.
     fn snapshot(&self) -> Vec<u64> {
-        let folder = self.path.split('/').nth(1).unwrap_or_default();
-        folder.split('-').filter_map(|number| number.parse().ok()).collect()
+        snapshot_of(&self.path)
     }
 
     fn is_database(&self) -> bool {
@@ -81,12 +96,22 @@ impl StoredFile {
     }
 }
 
+/// Returns the term, the index and the time, which are the name of a file's folder.
+fn snapshot_of(path: &str) -> Vec<u64> {
+    let folder = path.split('/').nth(1).unwrap_or_default();
+    folder.split('-').filter_map(|number| number.parse().ok()).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn parts(files: &str) -> Result<String, String> {
-        let lines: String = files.split(',').map(|file| format!("wsnapshots/{file}\n")).collect();
+        let with_description = |file: &str| {
+            let folder = file.split('/').next().unwrap().replace("3-3-3", "other");
+            format!("wsnapshots/{folder}/meta.json {{}}\nwsnapshots/{file}\n")
+        };
+        let lines: String = files.split(',').map(with_description).collect();
         let listing = Listing::parse(&format!("wsnapshots \n{lines}")).unwrap();
         let names = |files: &[StoredFile]| files.iter().map(|it| &it.path[11..]).collect::<Vec<_>>().join(" ");
         let Parts { superseded, database, wals } = listing.parts()?;
@@ -101,6 +126,7 @@ mod tests {
         );
         assert!(parts("2-9-1/1.wal").unwrap_err().contains("data.db is missing"));
         assert!(parts("2-9-1/meta.json {\"In,2-9-1/data.db").unwrap_err().contains("meta.json is no JSON"));
+        assert!(parts("3-3-3/data.db").unwrap_err().contains("meta.json beside wsnapshots/3-3-3/data.db is missing"));
         assert_eq!(Listing::parse(""), None);
     }
 
