@@ -29,8 +29,8 @@ pub fn back_up_and_restore(release: &Release) -> Outcome {
     )?;
     release.expect_rows(&[1000])?;
     release.ok("sqlite3 before.sqlite 'SELECT count(*) FROM t' | grep -x 10")?;
-    // Argo CD can give a release such a label.
-    release.ok("kubectl label statefulset rqdb app.kubernetes.io/instance=apps_rqdb --overwrite")?;
+    // Argo CD can give the objects of a release such a label.
+    release.ok("kubectl label statefulset,service --all app.kubernetes.io/instance=apps_rqdb --overwrite")?;
     let restore = |name: &str| format!("rqchart restore --from copy.sqlite --save-as {name}.sqlite --yes >{name} 2>&1");
     let both = format!("{} & {} || :; wait; cat first second", restore("first"), restore("second"));
     release.expect(&both, 0, &["Restored"])?;

@@ -32,6 +32,7 @@ mod others;
 mod own_chart;
 mod pause;
 mod planned;
+mod random_damage;
 mod recovery;
 mod release;
 mod roles;
@@ -54,6 +55,7 @@ use rqchart_tests::skip::{self, When};
 use rqchart_tests::version;
 use rustix::process::Signal;
 
+use damage::Damage;
 use release::Release;
 use stores::Kind;
 
@@ -156,10 +158,23 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("app-recover-restarted", "{}", |it| strain::recovery_in_a_transaction(it, true))),
     ("secured", ("app-endless", strain::LIMITED, strain::endless_write)),
     ("open", ("app-overload", strain::LIMITED, strain::overload)),
-    ("open", ("damage-1", "{replicas: 1}", |it| damage::at_random(it, 0))),
-    ("open", ("damage-2", "{replicas: 1}", |it| damage::at_random(it, 1))),
-    ("open", ("damage-3", "{replicas: 1}", |it| damage::at_random(it, 2))),
-    ("open", ("damage-4", "{replicas: 1}", |it| damage::at_random(it, 3))),
+    ("open", ("damage-1", "{replicas: 1}", |it| random_damage::run(it, 0))),
+    ("open", ("damage-2", "{replicas: 1}", |it| random_damage::run(it, 1))),
+    ("open", ("damage-3", "{replicas: 1}", |it| random_damage::run(it, 2))),
+    ("open", ("damage-4", "{replicas: 1}", |it| random_damage::run(it, 3))),
+    ("open", ("damage-stored", "{replicas: 1}", |it| random_damage::run_fixed(it, &[Some(Damage::Page); 3], true))),
+    (
+        "open",
+        ("damage-no-logs", "{replicas: 1}", |it| {
+            random_damage::run_fixed(it, &[Some(Damage::Emptied("raft.db")); 3], false)
+        }),
+    ),
+    ("open", ("bad-looking", ON_A_VOLUME, damage::looking_changes_nothing)),
+    ("open", ("bad-logs", "{formation: parallel}", damage::survivor_and_its_archive)),
+    ("open", ("bad-index", "{replicas: 1}", |it| damage::only_an_index(it, Damage::IndexedValue))),
+    ("open", ("bad-index-page", "{replicas: 1}", |it| damage::only_an_index(it, Damage::IndexPage))),
+    ("open", ("bad-scaled-away", "{}", damage::disks_that_are_scaled_away)),
+    ("open", ("bad-upload", "{replicas: 1}", old_upload::follows_a_repair)),
     ("open", ("bad-snapshot", "{}", damage::member_cannot_catch_up)),
     ("secured", ("bad-majority", "{}", damage::majority_is_repaired)),
     ("secured", ("undo", mistakes::SHOP, mistakes::undo)),

@@ -175,3 +175,20 @@ pub fn after_older_disks(release: &Release) -> Outcome {
     let status = release.ok("rqchart status")?;
     require(!status.contains("[upload"), || status.clone())
 }
+
+/// The store has a damaged upload with the index at which the pod starts again, so rqlited would skip the next one.
+pub fn follows_a_repair(release: &Release) -> Outcome {
+    let (store, _) = prepare(release)?;
+    release.ok(APPLY)?;
+    release.execute("CREATE TABLE p (code UNIQUE)")?;
+    release.execute("INSERT INTO p VALUES ('CODE-1')")?;
+    let check = "kubectl exec store -- sh -c 'gunzip </store/copies/db.sqlite.gz' >upload.sqlite
+        sqlite3 upload.sqlite 'SELECT * FROM p' 'PRAGMA integrity_check'";
+    store.wait_for(check, 0, &["CODE-1\nok"])?;
+    let last = "$(($(wc -c <db.sqlite) - 1))"; // the end of the only entry of the index
+    release.ok(&crate::damage::in_pod(0, &format!("printf 2 | dd of=db.sqlite bs=1 seek={last} conv=notrunc")))?;
+    release.execute("INSERT INTO t VALUES (NULL, 0)")?;
+    store.wait_for(&format!("{check} | grep missing || :"), 0, &["missing from index"])?;
+    release.expect("rqchart recover --yes", 0, &["REINDEX"])?;
+    store.wait_for(check, 0, &["CODE-1\nok"])
+}

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use rqchart_tests::advice::unattended;
+use rqchart_tests::advice::{line_after, unattended};
 use rqchart_tests::drill::Outcome;
 use serde_json::json;
 
@@ -29,7 +29,7 @@ pub fn lost_disks(release: &Release) -> Outcome {
         let texts = [&format!("1000 rows. It comes from rqdb-{survivor}"), "The backup lacks any rows that only"];
         release.expect(&format!("rqchart backup --without-leader -o {survivor}.sqlite"), 0, &texts)?;
         step.map(|step| release.kill_at("recover --yes", step)).transpose()?;
-        release.ok(&format!("{RECOVER}; rm *-before-recovery-*.sqlite"))?;
+        release.ok(&format!("{RECOVER}; rm *-before-recovery-*.sqlite *.rqdb-{survivor}.tar"))?;
         check_repaired(release)?;
     }
     release.expect("echo 'SELECT sum(content) + 7007 FROM t' | rqchart shell", 0, &["7007"]).map(drop)
@@ -144,8 +144,12 @@ pub fn only_node_does_not_start(release: &Release) -> Outcome {
     release.execute("INSERT INTO t VALUES (NULL, 'only in the WAL')")?;
     release.ok("kubectl exec rqdb-0 -c rqlite -- sh -c 'rm -r /rqlite/file/data/wsnapshots/*; kill -ABRT 1' || :")?;
     let advice = release.wait_for_advice("data-damaged", false)?;
-    assert!(advice.contains("--without-leader"), "{advice}");
-    release.expect(&unattended(&advice), 0, &["1013 rows", "The backup lacks", "Restored"])?;
+    let diagnosis = release.wait_for_output(&advice, 1, &["The Raft log of rqdb-0", "--without-leader"])?;
+    release.expect(
+        &unattended(line_after(&diagnosis, "next: ")?),
+        0,
+        &["1013 rows", "The backup lacks", "Restored"],
+    )?;
     release.wait_until_healthy()?;
     release.expect_rows(&[1013])
 }
