@@ -27,6 +27,8 @@ pub(crate) mod post_render;
 pub(crate) mod recover;
 #[cfg(feature = "live")]
 pub(crate) mod restore;
+#[cfg(feature = "live")]
+pub(crate) mod restore_rows;
 pub(crate) mod review;
 #[cfg(feature = "live")]
 pub(crate) mod rollback;

@@ -9,6 +9,7 @@ pub(crate) mod status_text;
 pub(crate) mod text;
 mod watch;
 
+use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
@@ -16,7 +17,7 @@ use clap::{Args, ValueEnum};
 use jiff::SignedDuration;
 use rqchart_core::internal::diagnostic::printable;
 use rqchart_live::internal::ClusterExt as _;
-use rqchart_live::{Cluster, Login, Options, Progress, Release};
+use rqchart_live::{Cluster, Login, Options, Progress, Release, Source};
 
 use crate::failure::Failure;
 use crate::flags::{ContextArgs, helm_variables};
@@ -173,6 +174,15 @@ pub(crate) async fn release_name(cluster: &Cluster, name: Option<&str>) -> Resul
     match name {
         Some(name) => Ok(name.to_owned()),
         None => Ok(cluster.release(None).await?.name().to_owned()),
+    }
+}
+
+/// Returns the backup that `--from` or `--from-copy` names.
+pub(crate) fn backup_source<'a>(file: Option<&'a Path>, copy: Option<&'a str>) -> Source<'a> {
+    match (file, copy) {
+        (Some(file), _) => Source::File(file),
+        (None, Some("latest") | None) => Source::LatestScheduled,
+        (None, Some(name)) => Source::Scheduled(name),
     }
 }
 

@@ -12,6 +12,7 @@ mod hooks;
 mod install_from_backup;
 mod recover;
 pub(crate) mod restore;
+pub(crate) mod restore_rows;
 mod room;
 mod save_disks;
 mod shell;

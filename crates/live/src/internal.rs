@@ -22,6 +22,7 @@ use crate::{
 pub use crate::act::apply::{CurrentValues, StoreCheck};
 pub use crate::act::backup::{NewestCopy, SavedCopy};
 pub use crate::act::generate::generate_secret;
+pub use crate::act::restore_rows::{RowFiles, send_rows};
 pub use crate::act::sql::{
     PipedInput, PodEndpoint, PodTask, SqlConsole, SqlEndpoint, SqlInput, SqlPlan, SqlScreen, SqlSession,
 };

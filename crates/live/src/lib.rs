@@ -26,6 +26,7 @@
 //! | delete a release | [`Cluster::delete`] |
 //! | find its problems | [`Release::status`] |
 //! | back up, restore, or recover a quorum | [`Release::back_up`], [`Release::restore`], [`Release::recover`] |
+//! | bring lost rows back, and keep the newer ones | [`Release::compare_backup`], [`Release::restore_rows`] |
 //! | run SQL | [`Release::run_sql`] |
 //! | log steps and warnings | [`Options::with_progress`] |
 //! | handle a failure | [`Error::can_retry`], [`Error::release_state`], [`Error::obstacles`], [`Error::findings`] |
@@ -60,6 +61,9 @@ pub use kube;
 pub use act::delete::Deletion;
 pub use act::deploy::{Deployed, Proposal};
 pub use act::restore::Restore;
+pub use act::restore_rows::{
+    BackupComparison, LeftOutRows, RestoredRows, RowRestore, RowSelection, TableComparison, TableRestore,
+};
 pub use act::sql::{SqlAnswer, SqlOptions, StatementResult};
 pub use connect::cluster::Cluster;
 pub use connect::registry::Registries;
@@ -91,6 +95,13 @@ fn _futures_are_send(cluster: &Cluster, release: &Release, restore: &Restore, re
     check((release.save_scheduled_copy(None, file), release.run_sql(""), release.run_script("")));
     check(Registries::default().load_for(&rqchart::values::merge(&[])));
     check((release.prepare_node_loss(&[]), release.prepare_move(""), release.back_up_newest(file)));
+}
+
+#[cfg(test)]
+fn _rows_are_send(release: &Release, source: Source<'_>, selection: &RowSelection, restore: &RowRestore) {
+    fn check(_: impl Send) {}
+    check((release.compare_backup(source), release.prepare_row_restore(source, selection)));
+    check(release.restore_rows(restore));
 }
 
 #[cfg(test)]

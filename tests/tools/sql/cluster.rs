@@ -1,5 +1,6 @@
 //! Some rqlited on loopback that check foreign keys.
 
+use std::io;
 use std::net::SocketAddr;
 
 use rqchart::internal::views::items;
@@ -54,6 +55,10 @@ impl Cluster {
 }
 
 impl Endpoint {
+    pub fn address(self) -> SocketAddr {
+        self.0
+    }
+
     pub fn send(self, url: &str, texts: &[String]) -> Value {
         let answer = Client::PLAIN.send(self.0, &Request::post(url, &json!(texts).to_string(), PATIENCE)).unwrap();
         serde_json::from_str(&answer.body).unwrap_or_else(|_| panic!("{}", answer.body))
@@ -101,6 +106,14 @@ impl SqlEndpoint for Endpoint {
 
     async fn post(&mut self, url: &str, _: &str, texts: &[String]) -> Result<Value, Error> {
         Ok(self.send(url, texts))
+    }
+
+    async fn post_stream(
+        &mut self,
+        url: &str,
+        texts: impl Iterator<Item = io::Result<String>> + Send + 'static,
+    ) -> Result<Value, Error> {
+        Ok(self.send(url, &Vec::from_iter(texts.map(Result::unwrap))))
     }
 
     async fn check_room_for_vacuum(&self) -> Result<(), Error> {

@@ -4,7 +4,7 @@ use clap::Command;
 
 const GROUPS: &[(&str, &[&str])] = &[
     ("Install and change", &["apply", "plan", "list", "history", "get", "rollback", "delete"]),
-    ("Watch, back up and repair", &["status", "logs", "shell", "backup", "restore", "recover"]),
+    ("Watch, back up and repair", &["status", "logs", "shell", "backup", "restore", "restore-rows", "recover"]),
     ("Write values", &["serve", "explain", "show", "schema", "import", "users"]),
     ("Check values", &["lint", "review", "simulate", "test"]),
     ("Render for other tools", &["template", "secrets", "export", "fn", "post-render", "argocd"]),
@@ -16,7 +16,7 @@ const GROUPS: &[(&str, &[&str])] = &[
 pub(super) fn grouped(program: Command) -> Command {
     let mut groups = String::new();
     for (title, names) in GROUPS {
-        let line = |command: &Command| Some(format!("  {:<11}  {}\n", command.get_name(), command.get_about()?));
+        let line = |command: &Command| Some(format!("  {:<12}  {}\n", command.get_name(), command.get_about()?));
         let lines: String = names.iter().filter_map(|name| line(program.find_subcommand(name)?)).collect();
         if !lines.is_empty() {
             groups.push_str(&format!("{title}:\n{lines}\n"));

@@ -1,7 +1,7 @@
 //! The subcommands that need `rqchart-live`. Nearly all of them talk to a running cluster.
 
 use crate::commands::{
-    apply, backup, delete, history, list, logs, recover, restore, rollback, secrets, shell, status, test,
+    apply, backup, delete, history, list, logs, recover, restore, restore_rows, rollback, secrets, shell, status, test,
 };
 use crate::failure::Failure;
 use crate::verdict::Verdict;
@@ -42,6 +42,8 @@ pub(super) enum Command {
     Backup(backup::BackupArgs),
     /// Replace the data of a running cluster with a backup
     Restore(restore::RestoreArgs),
+    /// Compare a backup with the running database, and bring lost rows back; newer rows stay
+    RestoreRows(restore_rows::RestoreRowsArgs),
     /// Repair a cluster that has lost its quorum or a Kubernetes node, or rebuild or move one pod
     Recover(recover::RecoverArgs),
     /// Open rqlite's shell in a running cluster
@@ -66,6 +68,7 @@ impl Command {
             Self::Status(args) => status::run(&args),
             Self::Backup(args) => backup::run(&args),
             Self::Restore(args) => restore::run(&args),
+            Self::RestoreRows(args) => restore_rows::run(&args),
             Self::Recover(args) => recover::run(&args),
             Self::Shell(args) => shell::run(&args),
             Self::Secrets(args) => secrets::run(&args),

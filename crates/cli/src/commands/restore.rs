@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
-use rqchart_live::Source;
 use rqchart_live::internal::ReleaseExt as _;
 
 use crate::failure::Failure;
@@ -50,11 +49,7 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
     if let Some(file) = args.from.as_ref().filter(|_| args.if_unchanged) {
         return restore_if_unchanged(args, file);
     }
-    let source = match (&args.from, args.from_copy.as_deref()) {
-        (Some(file), _) => Source::File(file),
-        (None, Some("latest") | None) => Source::LatestScheduled,
-        (None, Some(name)) => Source::Scheduled(name),
-    };
+    let source = live::backup_source(args.from.as_deref(), args.from_copy.as_deref());
     args.cluster.allowing(&args.risks).change_release(async |release| {
         let restore = if args.start_over { release.prepare_start_over(source).await? } else { release.prepare_restore(source).await? };
         let default = || release.name_for_saved(Path::new(""), &format!("{}-before-restore", release.name()));

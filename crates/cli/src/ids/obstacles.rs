@@ -139,4 +139,14 @@ pub(super) const ALL: &[Row] = &[
         "The run has no values file, so stored values would fall back to their defaults.",
         "Add `-f` with the values file, or `--reuse-values`. To drop these values, add `--reset-values`.",
     ),
+    (
+        "changed-columns",
+        "`restore-rows` would write to a table whose columns differ from those in the backup.",
+        "Run your migrations on a copy of the backup: docs/backups.md#edit-the-backup. Or add `--allow changed-columns`: new columns then get their defaults, and the values of removed columns are left out.",
+    ),
+    (
+        "reused-keys",
+        "`restore-rows` leaves a row out, because its parent or the row itself has changed since the backup. A newer row may have taken that key.",
+        "Look at the rows that it names: docs/backups.md#changed-rows. If clients have only edited them, add `--allow reused-keys`.",
+    ),
 ];

@@ -76,7 +76,7 @@ impl Release {
         copy.content
     }
 
-    async fn back_up_or_diagnose(&self, file: &Path) -> Result<NewestCopy> {
+    pub(super) async fn back_up_or_diagnose(&self, file: &Path) -> Result<NewestCopy> {
         match self.copy_leader(file).boxed().await {
             Err(damage) if damage.is_damage() => Err(self.explain_damage(damage).boxed().await),
             result => result,

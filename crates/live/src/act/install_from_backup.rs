@@ -19,7 +19,7 @@ use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use crate::judge::change::Desired;
 use crate::judge::change::backups::{backup_job, loaded_first_backup};
-use crate::observe::backup_file::FirstCopy;
+use crate::observe::backup_file::{Fetched, FirstCopy};
 use crate::observe::revision::{FirstBackup, Revision, RevisionStatus};
 use crate::observe::scheduled::{Jobs, is_meant, newest};
 
@@ -50,7 +50,7 @@ impl Cluster {
         let jobs = self.jobs(&desired.release);
         let backup = self.with_objects(&needed, Box::pin(newest::fetch(&jobs, &cron_job, copy))).await?;
         self.options.check_held(&backup)?;
-        let newest::Fetched { name, file, content, .. } = backup;
+        let Fetched { name, file, content, .. } = backup;
         let warnings = self.warn_of_uploads(desired, &name).await?;
         Ok(FirstCopy { name, content, warnings, was_loaded, file, cron_job, needed })
     }

@@ -167,13 +167,8 @@ impl Release {
         Box::pin(self.warn_of_open_hook()).await?;
         let wanted = match source {
             Source::File(path) => {
-                backup_file::check_journal(path)?;
-                let name = path.display().to_string();
-                let checked =
-                    backup_file::check(Checked::Given(path.to_owned()), &name, self.has_extensions(), &self.options)
-                        .await;
-                let (file, content) = checked.map_err(|bad| bad.into_error(&name))?;
-                return Ok((name, file, content));
+                let backup = backup_file::check_given(path, self.has_extensions(), &self.options).await?;
+                return Ok((backup.name, backup.file, backup.content));
             }
             Source::Scheduled(name) => Some(name),
             Source::LatestScheduled => None,

@@ -11,6 +11,10 @@ impl Release {
         room::check_vacuum(&Box::pin(self.observe_at(Depth::AllDisks)).await?.seen)
     }
 
+    pub(super) async fn check_room_for_writes(&self, bytes: u64) -> Result<()> {
+        room::check_writes(&Box::pin(self.observe_at(Depth::AllDisks)).await?.seen, bytes)
+    }
+
     pub(super) async fn check_room_for_recovery(&self, survivor: &str, leader: &str) -> Result<()> {
         let seen = Box::pin(self.observe_at(Depth::AllDisks)).await?.seen;
         let backup = seen.commands.rqchart("backup", "--without-leader -o FILE");

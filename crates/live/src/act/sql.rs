@@ -28,7 +28,11 @@ use crate::error::{Error, Result};
 pub use answer::{SqlAnswer, StatementResult};
 pub use console::{SqlConsole, SqlScreen};
 pub use endpoint::{PodEndpoint, PodTask, SqlEndpoint};
+pub(super) use judge::random_hazards;
+pub(super) use mirror::{Mirror, Reach};
 pub use piped::PipedInput;
+pub(super) use request::{EXECUTE, NESTED};
+pub(super) use session::{STATEMENT_BYTES, largest_request};
 pub use session::{SqlPlan, SqlSession};
 pub use statement::SqlInput;
 

@@ -21,7 +21,7 @@ use crate::error::{Cause, Error, Result};
 
 pub(crate) use access::{Access, Mounted, UserEntry, parse_users};
 pub(crate) use download::Download;
-pub(crate) use http::{Connection, IdleConnection};
+pub(crate) use http::{Connection, IdleConnection, SqlBody};
 pub(crate) use link::{Encoding, Link};
 #[cfg(test)]
 pub(crate) use state::Member;

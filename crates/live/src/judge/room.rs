@@ -127,6 +127,11 @@ pub(crate) fn check_restore(seen: &Observation, backup: u64, is_boot: bool) -> R
     })
 }
 
+/// Rows that are written with SQL pass through the Raft log, as a small backup does.
+pub(crate) fn check_writes(seen: &Observation, bytes: u64) -> Result<()> {
+    check(seen, "writing these rows", database_bytes(seen).saturating_add(bytes), |_| Operation::Load.needs(bytes))
+}
+
 /// If the new leader isn't the survivor, it first gets the survivor's snapshots and log.
 pub(crate) fn check_recovery(seen: &Observation, survivor: &str, leader: &str) -> Result<()> {
     let Some(state) = seen.pod(survivor).and_then(|pod| pod.state.as_ref()) else { return Ok(()) };

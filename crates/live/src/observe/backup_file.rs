@@ -44,6 +44,15 @@ pub struct FirstCopy {
     pub(crate) needed: Vec<Manifest>,
 }
 
+/// A backup that is on this machine, and was checked.
+pub(crate) struct Fetched {
+    pub(crate) name: String,
+    pub(crate) file: Checked,
+    pub(crate) content: Content,
+    /// If it was chosen as the newest scheduled backup: a sentence for each earlier one that is held.
+    pub(crate) held: Vec<String>,
+}
+
 /// A file that is ready to be loaded.
 #[derive(Debug, Clone)]
 pub(crate) enum Checked {
@@ -81,8 +90,17 @@ pub(crate) async fn check(
     tokio::task::spawn_blocking(check).await.expect("it returns its errors")
 }
 
+/// Like [`check`], for a file of the user.
+pub(crate) async fn check_given(path: &Path, has_extensions: bool, options: &Options) -> Result<Fetched> {
+    check_journal(path)?;
+    let name = path.display().to_string();
+    let checked = check(Checked::Given(path.to_owned()), &name, has_extensions, options).await;
+    let (file, content) = checked.map_err(|bad| bad.into_error(&name))?;
+    Ok(Fetched { name, file, content, held: Vec::new() })
+}
+
 /// A database that is open, or wasn't closed, has changes in another file.
-pub(crate) fn check_journal(path: &Path) -> Result<()> {
+fn check_journal(path: &Path) -> Result<()> {
     // SQLite follows symbolic links, and keeps that file beside their target.
     let target = path.canonicalize().unwrap_or_else(|_| path.to_owned());
     for (database, ending) in [(path, "-wal"), (path, "-journal"), (&target, "-wal"), (&target, "-journal")] {

@@ -9,10 +9,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::fs::File;
 use std::io::Read as _;
+use std::ops::Range;
 use std::path::Path;
 
 use rusqlite::types::ValueRef;
-use rusqlite::{Connection, OpenFlags};
+use rusqlite::{Connection, OpenFlags, Row};
 use twox_hash::XxHash3_128;
 
 use crate::error::{Error, Result};
@@ -230,7 +231,7 @@ fn check_header(header: &[u8], bytes: u64) -> Result<(), String> {
     if header.len() < HEADER_BYTES {
         return Err(format!("is cut off: it has only {bytes} bytes"));
     }
-    let number = |range: std::ops::Range<usize>| header[range].iter().fold(0, |sum, byte| sum << 8 | u64::from(*byte));
+    let number = |range: Range<usize>| header[range].iter().fold(0, |sum, byte| sum << 8 | u64::from(*byte));
     let page = if number(16..18) == 1 { 1 << 16 } else { number(16..18) };
     // The number of pages is valid if it was written with the last change.
     let expected = if number(24..28) == number(92..96) { number(28..32) * page } else { 0 };
@@ -251,11 +252,16 @@ fn open(path: &Path) -> rusqlite::Result<Connection> {
     Ok(database)
 }
 
-/// With `immutable`, SQLite creates no files beside a database that is in WAL mode.
-fn open_plain(path: &Path) -> rusqlite::Result<Connection> {
+/// Returns SQLite's URI for an absolute path.
+pub(crate) fn uri(path: &Path) -> String {
     let escaped: String = path.as_os_str().as_encoded_bytes().iter().map(|byte| format!("%{byte:02X}")).collect();
+    format!("file:{escaped}")
+}
+
+/// With `immutable`, SQLite creates no files beside a database that is in WAL mode.
+pub(crate) fn open_plain(path: &Path) -> rusqlite::Result<Connection> {
     let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_URI | OpenFlags::SQLITE_OPEN_NO_MUTEX;
-    let database = Connection::open_with_flags(format!("file:{escaped}?immutable=1"), flags)?;
+    let database = Connection::open_with_flags(format!("{}?immutable=1", uri(path)), flags)?;
     database.pragma_update(None, "cell_size_check", true)?;
     Ok(database)
 }
@@ -299,31 +305,42 @@ fn sum(database: &Connection, query: &str) -> rusqlite::Result<Table> {
 fn add_rows(database: &Connection, query: &str, table: &mut Table) -> rusqlite::Result<()> {
     let mut statement = database.prepare(query)?;
     let columns = statement.column_count();
-    let (mut rows, mut record) = (statement.query([])?, Vec::new());
+    let (mut rows, mut hasher) = (statement.query([])?, RowHasher::default());
     while let Some(row) = rows.next()? {
-        record.clear();
-        let mut add = |kind: u8, bytes: &[u8]| {
-            record.push(kind);
-            record.extend_from_slice(&bytes.len().to_le_bytes());
-            if bytes.len() > MAX_COPIED {
-                record.extend_from_slice(&XxHash3_128::oneshot(bytes).to_le_bytes());
-            } else {
-                record.extend_from_slice(bytes);
-            }
-        };
-        for column in 0..columns {
-            match row.get_ref(column)? {
-                ValueRef::Null => add(0, &[]),
-                ValueRef::Integer(number) => add(1, &number.to_le_bytes()),
-                ValueRef::Real(number) => add(2, &number.to_le_bytes()),
-                ValueRef::Text(bytes) => add(3, bytes),
-                ValueRef::Blob(bytes) => add(4, bytes),
-            }
-        }
+        table.checksum = table.checksum.wrapping_add(hasher.hash(row, 0..columns)?);
         table.rows += 1;
-        table.checksum = table.checksum.wrapping_add(XxHash3_128::oneshot(&record));
     }
     Ok(())
+}
+
+/// Hashes the types and values of rows. It keeps its buffer between them.
+#[derive(Default)]
+pub(crate) struct RowHasher(Vec<u8>);
+
+impl RowHasher {
+    pub(crate) fn hash(&mut self, row: &Row<'_>, columns: Range<usize>) -> rusqlite::Result<u128> {
+        self.0.clear();
+        for column in columns {
+            match row.get_ref(column)? {
+                ValueRef::Null => self.add(0, &[]),
+                ValueRef::Integer(number) => self.add(1, &number.to_le_bytes()),
+                ValueRef::Real(number) => self.add(2, &number.to_le_bytes()),
+                ValueRef::Text(bytes) => self.add(3, bytes),
+                ValueRef::Blob(bytes) => self.add(4, bytes),
+            }
+        }
+        Ok(XxHash3_128::oneshot(&self.0))
+    }
+
+    fn add(&mut self, kind: u8, bytes: &[u8]) {
+        self.0.push(kind);
+        self.0.extend_from_slice(&bytes.len().to_le_bytes());
+        if bytes.len() > MAX_COPIED {
+            self.0.extend_from_slice(&XxHash3_128::oneshot(bytes).to_le_bytes());
+        } else {
+            self.0.extend_from_slice(bytes);
+        }
+    }
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 use rqchart::internal::views::items;
 use serde_json::Value;
 
-use crate::connect::rqlite::Node;
+use crate::connect::rqlite::{Node, SqlBody};
 use crate::observe::extensions::quoted;
 
 /// A connection keeps the pages that it has read until the next write. Without this, the check would miss damage that has come since.
@@ -40,7 +40,7 @@ impl Integrity {
             let statements: Vec<_> =
                 [FORGET_PAGES.to_owned()].into_iter().chain(reads).chain([CHECK.to_owned()]).collect();
             let limit = node.api.connection.timeout;
-            connection.post_sql("/db/query?level=none&transaction", "query", &statements, limit).await
+            connection.post_sql("/db/query?level=none&transaction", "query", SqlBody::new(&statements), limit).await
         };
         match Box::pin(answer).await {
             Ok(answer) => Self::from_answer(&answer),

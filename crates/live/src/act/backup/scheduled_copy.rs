@@ -5,6 +5,7 @@ use std::path::Path;
 use super::{keep, new_part};
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
+use crate::observe::backup_file::Fetched;
 use crate::observe::content::Content;
 use crate::observe::scheduled::newest;
 
@@ -28,7 +29,7 @@ impl Release {
     pub(crate) async fn save_scheduled_copy(&self, copy: Option<&str>, file: &Path) -> Result<SavedCopy> {
         let part = new_part(file)?;
         let cron_job = self.required_cron_job().await?;
-        let newest::Fetched { name, file: checked, content, held } =
+        let Fetched { name, file: checked, content, held } =
             Box::pin(newest::fetch(&self.jobs(), &cron_job, copy)).await?;
         for warning in &held {
             self.options.warn(warning);

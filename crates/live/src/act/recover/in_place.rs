@@ -8,6 +8,7 @@ use serde_json::json;
 use crate::act::examine::Examination;
 use crate::act::save_disks::reachable_disks;
 use crate::connect::release::Release;
+use crate::connect::rqlite::SqlBody;
 use crate::error::{Error, Result};
 use crate::judge::diagnosis::InPlace;
 use crate::observe::gather::LiveObservation;
@@ -42,8 +43,11 @@ impl Release {
         self.options.step("Running REINDEX");
         // The connection for writes may still have pages from before the damage.
         let statements = ["PRAGMA shrink_memory", "REINDEX"].map(str::to_owned);
-        let answer =
-            leader.connect().await?.post_sql("/db/execute", "execute", &statements, self.options.timeout).await?;
+        let answer = leader
+            .connect()
+            .await?
+            .post_sql("/db/execute", "execute", SqlBody::new(&statements), self.options.timeout)
+            .await?;
         if let Some(error) = answer["error"].as_str() {
             return Err(Error::failed(format!("{} answers: {error}", leader.pod)));
         }

@@ -1,14 +1,14 @@
 //! Carries SQL to an rqlited of a release.
 
-use std::fmt;
 use std::time::Duration;
+use std::{fmt, io};
 
 use rqchart_core::internal::topology::HTTP_PORT;
 use serde_json::Value;
 
 use super::statement::SqlInput;
 use crate::connect::release::Release;
-use crate::connect::rqlite::{IdleConnection, Node, NodeState};
+use crate::connect::rqlite::{IdleConnection, Node, NodeState, SqlBody};
 use crate::error::{Error, Result};
 use crate::judge::change::ids::RANDOM_VALUES;
 
@@ -46,6 +46,12 @@ pub trait SqlEndpoint {
     fn restore_command(&self) -> String;
     /// Sends statements to a path with a query string, and returns the whole answer.
     fn post(&mut self, url: &str, permission: &str, texts: &[String]) -> impl Future<Output = Result<Value>> + Send;
+    /// Like [`post`](Self::post), for writes that are read while they are sent.
+    fn post_stream(
+        &mut self,
+        url: &str,
+        texts: impl Iterator<Item = io::Result<String>> + Send + 'static,
+    ) -> impl Future<Output = Result<Value>> + Send;
     /// Fails if a disk has no room for `VACUUM`.
     fn check_room_for_vacuum(&self) -> impl Future<Output = Result<()>> + Send;
     /// Returns the output of a task.
@@ -123,6 +129,18 @@ impl PodEndpoint {
     fn timeout(&self) -> Duration {
         self.release.options.timeout
     }
+
+    async fn send(&mut self, url: &str, permission: &str, body: SqlBody) -> Result<Value> {
+        let mut connection = match self.idle.take().and_then(|idle| idle.resume(&self.node)) {
+            Some(connection) => connection,
+            None => self.node.connect().await?,
+        };
+        // The parameter is how long a follower waits for the leader.
+        let url = format!("{url}&timeout={}s", self.timeout().as_secs().clamp(1, u32::MAX.into()));
+        let response = connection.post_sql(&url, permission, body, self.timeout()).await?;
+        self.idle = Some(connection.pause());
+        Ok(response)
+    }
 }
 
 impl SqlEndpoint for PodEndpoint {
@@ -153,15 +171,15 @@ impl SqlEndpoint for PodEndpoint {
     }
 
     async fn post(&mut self, url: &str, permission: &str, texts: &[String]) -> Result<Value> {
-        let mut connection = match self.idle.take().and_then(|idle| idle.resume(&self.node)) {
-            Some(connection) => connection,
-            None => self.node.connect().await?,
-        };
-        // The parameter is how long a follower waits for the leader.
-        let url = format!("{url}&timeout={}s", self.timeout().as_secs().clamp(1, u32::MAX.into()));
-        let response = connection.post_sql(&url, permission, texts, self.timeout()).await?;
-        self.idle = Some(connection.pause());
-        Ok(response)
+        self.send(url, permission, SqlBody::new(texts)).await
+    }
+
+    async fn post_stream(
+        &mut self,
+        url: &str,
+        texts: impl Iterator<Item = io::Result<String>> + Send + 'static,
+    ) -> Result<Value> {
+        self.send(url, "execute", SqlBody::stream(texts)).await
     }
 
     async fn check_room_for_vacuum(&self) -> Result<()> {

@@ -161,16 +161,9 @@ impl Judge {
         if parts.hazards.is_empty() && parts.views.is_empty() {
             return;
         }
-        let Reach { programs, inserts } = mirror.reach(statement.text, tokens);
-        let is_reached = |name: &String| programs.iter().any(|other| other.eq_ignore_ascii_case(name));
-        let uses_default = |hazard: &Hazard| {
-            inserts.iter().filter(|(table, _)| table.eq_ignore_ascii_case(&hazard.table)).any(|(_, trigger)| {
-                let trigger = trigger.as_deref().and_then(|name| mirror.trigger(name));
-                omits_column(trigger.as_deref().unwrap_or(statement.text), hazard)
-            })
-        };
-        let used = parts.hazards.iter().filter(|it| it.trigger.as_ref().map_or_else(|| uses_default(it), is_reached));
-        let (used, view) = (used.cloned().collect(), parts.views.iter().find(|view| is_reached(view)).cloned());
+        let reach = mirror.reach(statement.text, tokens);
+        let used = parts.hazards_of(statement.text, &reach, mirror);
+        let view = parts.views.iter().find(|view| reach.runs(view)).cloned();
         self.add_hazards(statement, used);
         if let Some(view) = view {
             let text = format!(
@@ -191,6 +184,24 @@ impl VolatileParts {
         let hazards = definitions.iter().flat_map(|it| sql::hazards(it)).filter(|it| it.source == Volatile::Random);
         Self { hazards: hazards.collect(), views: definitions.iter().filter_map(view).collect() }
     }
+
+    /// Returns the hazards that a write uses.
+    fn hazards_of(&self, statement: &str, reach: &Reach, mirror: &Mirror) -> Vec<Hazard> {
+        let uses_default = |hazard: &Hazard| {
+            reach.inserts.iter().filter(|(table, _)| table.eq_ignore_ascii_case(&hazard.table)).any(|(_, trigger)| {
+                let trigger = trigger.as_deref().and_then(|name| mirror.trigger(name));
+                omits_column(trigger.as_deref().unwrap_or(statement), hazard)
+            })
+        };
+        let is_used =
+            |hazard: &&Hazard| hazard.trigger.as_ref().map_or_else(|| uses_default(hazard), |it| reach.runs(it));
+        self.hazards.iter().filter(is_used).cloned().collect()
+    }
+}
+
+/// Returns the random defaults and triggers that a write uses.
+pub(crate) fn random_hazards(statement: &str, reach: &Reach, mirror: &Mirror) -> Vec<Hazard> {
+    VolatileParts::new(&mirror.doubtful_definitions()).hazards_of(statement, reach, mirror)
 }
 
 /// Whether an INSERT in a statement or a trigger leaves out the column of a default. SQLite's authorizer names only the table.

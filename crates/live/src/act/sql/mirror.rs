@@ -14,7 +14,7 @@ use crate::observe::extensions::{Samples, with_stand_ins};
 
 const SCHEMAS: &str = "(SELECT * FROM sqlite_schema UNION ALL SELECT * FROM sqlite_temp_schema)";
 
-pub(super) struct Mirror {
+pub(crate) struct Mirror {
     database: Connection,
     /// What SQLite's authorizer has reported.
     reach: Arc<Mutex<Reach>>,
@@ -22,22 +22,50 @@ pub(super) struct Mirror {
 
 /// The parts of the schema that a statement uses, also through triggers, views and foreign keys.
 #[derive(Debug, Default)]
-pub(super) struct Reach {
+pub(crate) struct Reach {
     /// The triggers and views.
-    pub(super) programs: BTreeSet<String>,
+    pub(crate) programs: BTreeSet<String>,
     /// The tables that get rows, each with the trigger that inserts them.
-    pub(super) inserts: BTreeSet<(String, Option<String>)>,
+    pub(crate) inserts: BTreeSet<(String, Option<String>)>,
+    /// The writes to rows that exist.
+    pub(crate) changes: BTreeSet<RowChange>,
+}
+
+/// An UPDATE of a column, or a DELETE.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct RowChange {
+    pub(crate) table: String,
+    /// `None` for a DELETE.
+    pub(crate) column: Option<String>,
+    /// `None` for the statement itself, and for a foreign key.
+    pub(crate) trigger: Option<String>,
+}
+
+impl Reach {
+    /// Whether it has a trigger or a view.
+    pub(crate) fn runs(&self, program: &str) -> bool {
+        self.programs.iter().any(|other| other.eq_ignore_ascii_case(program))
+    }
 }
 
 impl Mirror {
-    pub(super) fn new(definitions: &[String]) -> Result<Self> {
+    pub(crate) fn new(definitions: &[String]) -> Result<Self> {
         let reach = Arc::<Mutex<Reach>>::default();
         let reported = Arc::clone(&reach);
         let note = move |context: AuthContext<'_>| {
             let mut reach = reported.lock().expect("no holder panics");
-            reach.programs.extend(context.accessor.map(str::to_owned));
-            if let AuthAction::Insert { table_name } = context.action {
-                reach.inserts.insert((table_name.to_owned(), context.accessor.map(str::to_owned)));
+            let trigger = context.accessor.map(str::to_owned);
+            reach.programs.extend(trigger.clone());
+            match context.action {
+                AuthAction::Insert { table_name } => _ = reach.inserts.insert((table_name.to_owned(), trigger)),
+                AuthAction::Update { table_name, column_name } => {
+                    let column = Some(column_name.to_owned());
+                    reach.changes.insert(RowChange { table: table_name.to_owned(), column, trigger });
+                }
+                AuthAction::Delete { table_name } => {
+                    reach.changes.insert(RowChange { table: table_name.to_owned(), column: None, trigger });
+                }
+                _ => {}
             }
             Authorization::Allow
         };
@@ -54,14 +82,14 @@ impl Mirror {
     }
 
     /// Turns a flag on, if it makes statements fire more triggers.
-    pub(super) fn turn_on(&self, flag: &str) {
+    pub(crate) fn turn_on(&self, flag: &str) {
         if [FOREIGN_KEYS, RECURSIVE_TRIGGERS].contains(&flag) {
             _ = self.database.pragma_update(None, flag, true);
         }
     }
 
     /// Makes the change that a statement makes to the schema. What fails here, as without the module of a virtual table, stays unknown.
-    pub(super) fn follow(&self, statement: &str) {
+    pub(crate) fn follow(&self, statement: &str) {
         if !begins_with(statement, "create alter drop") {
             return;
         }
@@ -75,7 +103,7 @@ impl Mirror {
     }
 
     /// Compiles a write, and returns what SQLite says that it uses.
-    pub(super) fn reach(&self, statement: &str, tokens: &[Token<'_>]) -> Reach {
+    pub(crate) fn reach(&self, statement: &str, tokens: &[Token<'_>]) -> Reach {
         let take = || std::mem::take(&mut *self.reach.lock().expect("no holder panics"));
         take();
         let assumed = if self.compiles(statement) { Vec::new() } else { self.compile_parts(tokens) };

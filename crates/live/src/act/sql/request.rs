@@ -10,7 +10,7 @@ use super::flags::{self, FOREIGN_KEYS, Flags};
 use super::statement::{Kind, SqlInput, Statement};
 use crate::error::{Error, Result};
 
-pub(super) const EXECUTE: &str = "/db/execute";
+pub(crate) const EXECUTE: &str = "/db/execute";
 /// It takes writes and queries, and tells them apart by preparing the first statement of each text.
 pub(super) const UNIFIED: &str = "/db/request";
 pub(super) const QUERY: &str = "/db/query";
@@ -20,7 +20,7 @@ const AS_WRITE: &str = "DROP VIEW IF EXISTS rqchart_none; ";
 const LOAD_SCHEMA: &str = "SELECT 1 FROM sqlite_master LIMIT 1";
 
 /// SQLite's error for a BEGIN in a transaction. No request leaves one open, so that is another client's.
-const NESTED: &str = "cannot start a transaction within a transaction";
+pub(crate) const NESTED: &str = "cannot start a transaction within a transaction";
 /// SQLite's error for the end of a transaction that a conflict clause or a trigger has rolled back.
 const ENDED: &str = "no such savepoint: rqchart";
 

@@ -19,7 +19,7 @@ use crate::observe::schema;
 /// The memory that is assumed for pods without a limit.
 const USUAL_MEMORY: u64 = 1 << 30;
 /// What a statement counts besides its text.
-const STATEMENT_BYTES: u64 = 200;
+pub(crate) const STATEMENT_BYTES: u64 = 200;
 
 /// SQL that was judged, and can run.
 #[derive(Debug)]
@@ -105,16 +105,12 @@ impl<E: SqlEndpoint> SqlSession<E> {
         Ok(SqlPlan { input, statements, batches, judgement })
     }
 
-    fn largest_request(&self) -> u64 {
-        largest_transaction(self.endpoint.memory_limit().unwrap_or(USUAL_MEMORY))
-    }
-
     /// Checks the size of a request with the random blobs that its edits write into it.
     fn check_blobs(&self, statements: &[Statement<'_>], edits: &[Vec<Edit>]) -> Result<Option<String>> {
         let blobs = edits.iter().flatten().map(Edit::blob_bytes).fold(0, u64::saturating_add);
         // A literal has two digits for each byte.
         let (bytes, limit) =
-            (blobs.saturating_mul(2).saturating_add(request_bytes(statements)), self.largest_request());
+            (blobs.saturating_mul(2).saturating_add(request_bytes(statements)), largest_request(&self.endpoint));
         if bytes <= limit {
             return Ok(None);
         }
@@ -132,7 +128,7 @@ impl<E: SqlEndpoint> SqlSession<E> {
     }
 
     fn check_size(&self, statements: &[Statement<'_>]) -> Result<()> {
-        let (bytes, limit) = (request_bytes(statements), self.largest_request());
+        let (bytes, limit) = (request_bytes(statements), largest_request(&self.endpoint));
         if bytes <= limit {
             return Ok(());
         }
@@ -251,6 +247,11 @@ impl<E: SqlEndpoint> SqlSession<E> {
         }
         Ok(())
     }
+}
+
+/// Returns the size of the largest transaction that the nodes have memory for.
+pub(crate) fn largest_request(endpoint: &impl SqlEndpoint) -> u64 {
+    largest_transaction(endpoint.memory_limit().unwrap_or(USUAL_MEMORY))
 }
 
 fn request_bytes(statements: &[Statement<'_>]) -> u64 {

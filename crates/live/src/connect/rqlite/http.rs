@@ -1,6 +1,7 @@
 //! HTTP to one rqlited, through a tunnel.
 
 use std::io;
+use std::iter::once;
 use std::path::Path;
 use std::time::Duration;
 
@@ -29,6 +30,28 @@ const SILENCE: Duration = Duration::from_mins(2);
 const MAX_ANSWER: usize = 4 << 20;
 
 pub(super) type Body = UnsyncBoxBody<Bytes, io::Error>;
+
+/// The statements of a request, as a JSON array.
+pub(crate) struct SqlBody(Body);
+
+impl SqlBody {
+    pub(crate) fn new(texts: &[String]) -> Self {
+        let json = serde_json::to_vec(texts).expect("texts are JSON");
+        Self(Full::from(json).map_err(|never| match never {}).boxed_unsync())
+    }
+
+    /// Takes each text only when it is sent. After an error the array has no end, so rqlited runs none of them.
+    pub(crate) fn stream(texts: impl Iterator<Item = io::Result<String>> + Send + 'static) -> Self {
+        let items = texts.enumerate().map(|(index, text)| {
+            let mut item = if index == 0 { Vec::new() } else { b",".to_vec() };
+            serde_json::to_writer(&mut item, &text?)?;
+            Ok(item)
+        });
+        let pieces = once(Ok(b"[".to_vec())).chain(items).chain(once(Ok(b"]".to_vec())));
+        let frames = pieces.map(|piece| piece.map(|bytes| Frame::data(Bytes::from(bytes))));
+        Self(StreamBody::new(futures_util::stream::iter(frames)).boxed_unsync())
+    }
+}
 
 /// An open connection, for one request at a time.
 pub(crate) struct Connection<'a> {
@@ -76,15 +99,13 @@ impl<'a> Connection<'a> {
         &mut self,
         url: &str,
         permission: &str,
-        texts: &[String],
+        SqlBody(body): SqlBody,
         limit: Duration,
     ) -> Result<Value> {
         let node = self.node;
         let late =
             |_| node.silent().and(&format!("The time limit of {} s is over. Raise it with --timeout", limit.as_secs()));
-        let body = Full::from(serde_json::to_vec(texts).expect("texts are JSON")).map_err(|never| match never {});
-        let mut body =
-            timeout(limit, self.send(Method::POST, url, permission, body.boxed_unsync())).await.map_err(late)??;
+        let mut body = timeout(limit, self.send(Method::POST, url, permission, body)).await.map_err(late)??;
         let mut bytes = Vec::new();
         while let Some(frame) = timeout(limit, body.frame()).await.map_err(late)? {
             bytes.extend_from_slice(&frame.map_err(|error| self.broken(error))?.into_data().unwrap_or_default());

@@ -38,4 +38,6 @@ ids! {
     LOG_NOT_CHECKED "log-not-checked"
     SNAPSHOT_NOT_CHECKED "snapshot-not-checked"
     DROPPED_VALUES "dropped-values"
+    CHANGED_COLUMNS "changed-columns"
+    REUSED_KEYS "reused-keys"
 }

@@ -10,7 +10,7 @@ use super::ids::{
     NO_NODE, NO_SAFE_STEPS, QUOTA, REJECTED, UNHEALTHY,
 };
 use crate::error::{Error, Obstacle, ReleaseState, Result};
-use crate::observe::scheduled::newest::Fetched;
+use crate::observe::backup_file::Fetched;
 use crate::options::Options;
 
 impl Obstacle {

@@ -6,20 +6,11 @@ use rqchart::internal::views::PodView;
 use super::{Jobs, ScheduledCopy, Store, held};
 use crate::connect::rqlite::loads_extensions;
 use crate::error::{Error, Result};
-use crate::observe::backup_file::{Checked, check, temporary};
+use crate::observe::backup_file::{Checked, Fetched, check, temporary};
 use crate::observe::content::{BadFile, Content};
 
 /// rclone encrypts blocks of 64 KiB. This is the size of a file with one block.
 const ONE_BLOCK: u64 = 32 + 16 + (64 << 10);
-
-/// A backup that was downloaded and checked.
-pub(crate) struct Fetched {
-    pub(crate) name: String,
-    pub(crate) file: Checked,
-    pub(crate) content: Content,
-    /// If it was chosen as the newest backup: a sentence for each earlier one that is held.
-    pub(crate) held: Vec<String>,
-}
 
 /// Why a backup can't be used.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
