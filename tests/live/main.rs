@@ -178,6 +178,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("bad-snapshot", "{}", damage::member_cannot_catch_up)),
     ("secured", ("bad-majority", "{}", damage::majority_is_repaired)),
     ("secured", ("undo", mistakes::SHOP, mistakes::undo)),
+    ("open", ("undo-in-parts", mistakes::SMALL_SHOP, mistakes::rows_return_in_parts)),
     ("open", ("undo-int", "{}", |it| mistakes::interrupt_each_step(it, Signal::INT, true))),
     ("open", ("undo-int-again", "{}", |it| mistakes::interrupt_each_step(it, Signal::INT, false))),
     ("open", ("undo-hup", "{}", |it| mistakes::interrupt_each_step(it, Signal::HUP, true))),

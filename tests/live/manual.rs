@@ -43,7 +43,7 @@ pub fn tutorial(release: &Release) -> Outcome {
         output.contains("Before it gets production data:\n  ! No HTTPS") && !output.contains("exit code 0"),
         "{output}"
     );
-    assert_eq!(output.matches(r#"[[1,"fiona"]]"#).count(), 2, "{output}");
+    assert_eq!(output.matches(r#"[[1,"fiona"]]"#).count(), 1, "{output}");
     // The table of `status` depends on the nodes.
     let is_of_status = |line: &&str| ["POD ", "% of ", " voters: any "].iter().any(|part| line.contains(part));
     for line in shown.iter().flat_map(|(_, block)| block.lines()).filter(|line| !is_of_status(line)) {

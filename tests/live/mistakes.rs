@@ -8,6 +8,7 @@ use rqchart_tests::workload::checks::require;
 use rustix::process::Signal;
 use serde_json::json;
 
+use crate::certificates::while_writing;
 use crate::data::make_copy;
 use crate::release::Release;
 use crate::stores::serve_s3;
@@ -27,7 +28,9 @@ INSERT INTO items (order_id, name) VALUES (1, 'a'), (2, 'b'), (3, 'c');
 /// Runs the commands of "Undo a mistake" as they are printed.
 pub fn undo(release: &Release) -> Outcome {
     let blocks = documented("backups.md", "## Undo a mistake", "sh");
-    let [fetch, deleted, updated, dropped] = &blocks[..] else { panic!("the section has {} blocks", blocks.len()) };
+    let [fetch, restores] = &blocks[..] else { panic!("the section has {} blocks", blocks.len()) };
+    let restores: Vec<_> = restores.lines().map(|line| line.split('#').next().unwrap().trim()).collect();
+    let [deleted, updated, dropped] = restores[..] else { panic!("the section has {} commands", restores.len()) };
     fs::write(release.path("schema.sql"), SCHEMA)?;
     release.ok("rqchart shell -f schema.sql; rqchart backup --job")?;
     let good = release.ok("rqchart backup --list 2>/dev/null | grep -o '^rqdb[^ ]*'")?;
@@ -36,19 +39,28 @@ pub fn undo(release: &Release) -> Outcome {
     // A worried person runs the job again, in both ways.
     release.expect("rqchart backup --job", 0, &[&format!("the next scheduled job will delete {good}")])?;
     release.ok("kubectl create job again --from cronjob/rqdb-backup; kubectl wait job/again --for condition=complete --timeout 3m")?;
-    release.expect(&fetch.replace("NAME", good.trim()), 0, &["old.sqlite is good", "\n2\n"])?;
+    release.expect(&fetch.replace("NAME", good.trim()), 0, &["old.sqlite is good", "orders  2        0        1"])?;
+    let from_copy = format!("rqchart restore-rows --from-copy {} -o json", good.trim());
+    release.expect(&from_copy, 0, &[r#""missing": 2"#])?;
 
     // A newer row has taken a key.
     release.execute("INSERT INTO orders (id, customer) VALUES (2, 10)")?;
-    release.expect(deleted, 1, &["UNIQUE constraint failed"])?;
+    release.expect(&format!("{deleted} --dry-run"), 0, &["SQLite reuses rowids", "will run: bill_order"])?;
+    release.expect(
+        "rqchart restore-rows --from old.sqlite --table items --yes",
+        1,
+        &["parent in orders has changed"],
+    )?;
     release.execute("DELETE FROM orders WHERE id = 2")?;
-    release.ok(deleted)?;
+    release.expect(deleted, 2, &["Add --yes"])?;
+    let output = release.answer_yes(&format!("{deleted} --skip-trigger bill_order"))?;
+    require(output.contains("deleted by a foreign key") && output.contains("4 rows inserted"), || output.clone())?;
     expect_old_rows(release)?;
     release.execute("UPDATE orders SET note = 'wrong' WHERE customer = 7")?;
-    release.ok(updated)?;
+    release.ok(&format!("{updated} -o sql >undo.sql; rqchart shell -f undo.sql"))?;
     expect_old_rows(release)?;
     release.execute("DROP TABLE items")?;
-    release.ok(dropped)?;
+    release.expect(&format!("{dropped} --yes -o json"), 0, &[r#""isCreated": true"#])?;
     expect_old_rows(release)?;
 
     let trial = documented("backups.md", "### See whether backups work", "sh");
@@ -72,6 +84,36 @@ fn expect_old_rows(release: &Release) -> Outcome {
         format!("SELECT {}, (SELECT count(*) FROM now.orders), (SELECT count(*) FROM now.bills)", missing.join(" + "));
     let compare = format!(r#"sqlite3 old.sqlite "ATTACH 'now.sqlite' AS now; {query}""#);
     release.expect(&format!("rm -f now.sqlite*; rqchart backup -o now.sqlite; {compare}"), 0, &["\n0|4|5\n"]).map(drop)
+}
+
+/// With this little memory, 20 MB of rows take several transactions.
+pub const SMALL_SHOP: &str =
+    "{rqlite: {foreignKeys: true}, resources: {requests: {memory: 128Mi}, limits: {memory: 256Mi}}}";
+
+/// The rows are children of one parent, so the second run can't find them without the journal.
+pub fn rows_return_in_parts(release: &Release) -> Outcome {
+    const RESTORE: &str = "restore-rows --from old.sqlite --table orders --skip-trigger bill_order --yes";
+    fs::write(release.path("schema.sql"), SCHEMA)?;
+    release.ok("rqchart shell -f schema.sql")?;
+    release.execute(
+        "INSERT INTO items (order_id, name) SELECT 1, format('%.1000c', 'x') FROM t, t AS other LIMIT 40000",
+    )?;
+    release.ok("rqchart backup -o old.sqlite")?;
+    release
+        .execute("DELETE FROM orders WHERE customer = 7; INSERT INTO orders (id, customer) VALUES (4, 9), (5, 9)")?;
+    release.execute("DELETE FROM orders WHERE id = 5")?;
+    while_writing(release, || {
+        let has_begun = "rqchart shell -c 'SELECT * FROM rqchart_unfinished_restore' >/dev/null 2>&1";
+        release.ok(&format!(
+            "mkdir tmp; TMPDIR=$PWD/tmp rqchart {RESTORE} >log 2>&1 & until {has_begun}; do kill -0 $!; done; kill $!; ! wait $!; rmdir tmp"
+        ))?;
+        release.expect("cat log; rqchart restore-rows --from old.sqlite", 0, &["interrupted", "hasn't finished"])?;
+        release.ok("kubectl delete pod rqdb-0 --wait=false")?;
+        release.wait_for(&format!("rqchart {RESTORE}"), 0, &[])
+    })?;
+    expect_old_rows(release)?;
+    release.expect("rqchart shell -c 'SELECT * FROM rqchart_unfinished_restore'", 1, &["no such table"])?;
+    release.wait_for("rqchart status --rows", 0, &["rqdb-0, rqdb-1, rqdb-2 have the same rows"])
 }
 
 /// Lets the release upload its database every two seconds.

@@ -168,6 +168,14 @@ pub fn rights(release: &Release) -> Outcome {
         &["the disks weren't checked", "resources: [pods/exec]"],
     )?;
     release.ok(&format!("{as_user}rqchart backup -o copy.sqlite"))?;
+    // More than 1 MiB of rows, for which it tries to measure the disks.
+    release.execute("UPDATE t SET content = zeroblob(1000)")?;
+    release.ok("rqchart backup -o large.sqlite; rqchart shell -c 'DELETE FROM t'")?;
+    release.expect(
+        &format!("{as_user}rqchart restore-rows --from large.sqlite --table t --yes"),
+        0,
+        &["1000 rows inserted"],
+    )?;
     bind("rqchart-change")?;
     release.wait_for(&format!("{as_user}rqchart backup --job"), 0, &["can be restored"])?;
     release.ok(&format!("{as_user}rqchart restore --from-copy latest --yes"))?;

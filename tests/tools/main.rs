@@ -28,5 +28,6 @@ mod refused_objects;
 mod registries;
 mod renamed;
 mod reports;
+mod restore_rows;
 mod secured;
 mod sql;

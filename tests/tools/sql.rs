@@ -2,7 +2,7 @@
 //!
 //! `$RQCHART_SCRIPTS` is the number of scripts. Their seeds count up from `$RQCHART_SEED`.
 
-mod cluster;
+pub mod cluster;
 mod scripts;
 
 use std::collections::BTreeMap;
