@@ -35,7 +35,7 @@ pub fn tutorial(release: &Release) -> Outcome {
     let output = release.expect(
         &script,
         0,
-        &["401 Unauthorized", "and can be restored", "Restored", "is healthy", r#"[["fiona"]]"#],
+        &["401 Unauthorized", "and can be restored", "Restored", "is healthy", r#"[["fiona"],["sinead"]]"#],
     );
     release.ok("kubectl delete namespace tutorial --ignore-not-found")?;
     let output = output?;

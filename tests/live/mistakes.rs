@@ -55,13 +55,13 @@ pub fn undo(release: &Release) -> Outcome {
     release.expect(deleted, 2, &["Add --yes"])?;
     let output = release.answer_yes(&format!("{deleted} --skip-trigger bill_order"))?;
     require(output.contains("deleted by a foreign key") && output.contains("4 rows inserted"), || output.clone())?;
-    expect_old_rows(release)?;
+    expect_old_rows(release, 5)?;
     release.execute("UPDATE orders SET note = 'wrong' WHERE customer = 7")?;
     release.ok(&format!("{updated} -o sql >undo.sql; rqchart shell -f undo.sql"))?;
-    expect_old_rows(release)?;
+    expect_old_rows(release, 5)?;
     release.execute("DROP TABLE items")?;
     release.expect(&format!("{dropped} --yes -o json"), 0, &[r#""isCreated": true"#])?;
-    expect_old_rows(release)?;
+    expect_old_rows(release, 5)?;
 
     let trial = documented("backups.md", "### See whether backups work", "sh");
     release.expect(&trial[0], 0, &["Restored", "\n2\n"])?;
@@ -74,7 +74,7 @@ pub fn undo(release: &Release) -> Outcome {
 }
 
 /// Checks that the rows and the schema of `old.sqlite` are back, that the newer order has stayed, and that nothing was billed twice.
-fn expect_old_rows(release: &Release) -> Outcome {
+fn expect_old_rows(release: &Release, bills: u32) -> Outcome {
     let missing = ["orders", "items", "(SELECT sql FROM DB.sqlite_master)"].map(|table| {
         let [old, now] = ["main", "now"]
             .map(|name| if table.contains("DB") { table.replace("DB", name) } else { format!("{name}.{table}") });
@@ -83,12 +83,17 @@ fn expect_old_rows(release: &Release) -> Outcome {
     let query =
         format!("SELECT {}, (SELECT count(*) FROM now.orders), (SELECT count(*) FROM now.bills)", missing.join(" + "));
     let compare = format!(r#"sqlite3 old.sqlite "ATTACH 'now.sqlite' AS now; {query}""#);
-    release.expect(&format!("rm -f now.sqlite*; rqchart backup -o now.sqlite; {compare}"), 0, &["\n0|4|5\n"]).map(drop)
+    release
+        .expect(
+            &format!("rm -f now.sqlite*; rqchart backup -o now.sqlite; {compare}"),
+            0,
+            &[&format!("\n0|4|{bills}\n")],
+        )
+        .map(drop)
 }
 
-/// With this little memory, 20 MB of rows take several transactions.
-pub const SMALL_SHOP: &str =
-    "{rqlite: {foreignKeys: true}, resources: {requests: {memory: 128Mi}, limits: {memory: 256Mi}}}";
+/// With this little memory, 40 MB of rows take several transactions.
+pub const SMALL_SHOP: &str = "{resources: {requests: {memory: 128Mi}, limits: {memory: 256Mi}}}";
 
 /// The rows are children of one parent, so the second run can't find them without the journal.
 pub fn rows_return_in_parts(release: &Release) -> Outcome {
@@ -99,9 +104,9 @@ pub fn rows_return_in_parts(release: &Release) -> Outcome {
         "INSERT INTO items (order_id, name) SELECT 1, format('%.1000c', 'x') FROM t, t AS other LIMIT 40000",
     )?;
     release.ok("rqchart backup -o old.sqlite")?;
-    release
-        .execute("DELETE FROM orders WHERE customer = 7; INSERT INTO orders (id, customer) VALUES (4, 9), (5, 9)")?;
-    release.execute("DELETE FROM orders WHERE id = 5")?;
+    // The writing client needs a release that doesn't enforce foreign keys.
+    release.ok("rqchart shell -c 'PRAGMA foreign_keys = ON; DELETE FROM orders WHERE customer = 7'")?;
+    release.execute("INSERT INTO orders (id, customer) VALUES (4, 9)")?;
     while_writing(release, || {
         let has_begun = "rqchart shell -c 'SELECT * FROM rqchart_unfinished_restore' >/dev/null 2>&1";
         release.ok(&format!(
@@ -111,7 +116,7 @@ pub fn rows_return_in_parts(release: &Release) -> Outcome {
         release.ok("kubectl delete pod rqdb-0 --wait=false")?;
         release.wait_for(&format!("rqchart {RESTORE}"), 0, &[])
     })?;
-    expect_old_rows(release)?;
+    expect_old_rows(release, 4)?;
     release.expect("rqchart shell -c 'SELECT * FROM rqchart_unfinished_restore'", 1, &["no such table"])?;
     release.wait_for("rqchart status --rows", 0, &["rqdb-0, rqdb-1, rqdb-2 have the same rows"])
 }
