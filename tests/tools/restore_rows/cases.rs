@@ -458,6 +458,22 @@ fn a_backup_in_utf_16_is_refused() {
     database.assert_refuses("t", &["UTF-16"]);
 }
 
+#[test]
+fn rqlited_rolls_back_if_a_client_has_deleted_a_parent() {
+    let Some(cluster) = Cluster::start(1) else { return };
+    let mut database = Database::on(cluster.node(0));
+    database.run(SHOP);
+    database.back_up();
+    database.run(DELETE);
+    let restore = database.plan("orders").unwrap();
+    database.run("DELETE FROM products WHERE id = 2");
+    let error = database.send(&restore).unwrap_err().to_string();
+    assert!(error.contains("a parent of these rows is missing") && error.contains("Nothing was changed"), "{error}");
+    assert_eq!(database.ask("SELECT id FROM orders"), "1");
+    // This fails if the transaction is still open.
+    database.restore("orders");
+}
+
 /// rqlited has small stacks here, and would rewrite the time in a definition.
 #[test]
 fn rqlited_takes_long_statements_and_keeps_definitions() {

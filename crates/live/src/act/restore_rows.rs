@@ -40,7 +40,6 @@ use tempfile::TempDir;
 use crate::act::sql::{SqlEndpoint, SqlInput, largest_request};
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
-use crate::judge::change::ids::RANDOM_VALUES;
 use crate::observe::backup_file::{self, Fetched, Source};
 use crate::observe::scheduled::newest;
 use crate::options::Options;
@@ -93,12 +92,10 @@ impl RowFiles {
         cluster: &impl SqlEndpoint,
         options: &Options,
     ) -> Result<RowRestore> {
-        let mut allow = options.allow.clone();
-        allow.extend(cluster.allows_random_values().then(|| RANDOM_VALUES.to_owned()));
         let rules = Rules {
             checks_foreign_keys: cluster.checks_foreign_keys(),
             largest_transaction: largest_request(cluster),
-            allow,
+            options: options.clone(),
         };
         let selection = selection.clone();
         let plan = move || plan::plan(&self.name, &self.backup, &self.present, &selection, &rules);

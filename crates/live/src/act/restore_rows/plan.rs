@@ -27,13 +27,14 @@ use super::writer::{Update, Writer};
 use crate::act::sql::Reach;
 use crate::judge::change::ids::{CHANGED_COLUMNS, RANDOM_VALUES, REUSED_KEYS};
 use crate::observe::extensions::quoted;
+use crate::options::Options;
 
 /// What the plan must know besides the two files.
 pub(super) struct Rules {
     pub(super) checks_foreign_keys: bool,
     pub(super) largest_transaction: u64,
-    /// The ids of the risks that the user accepts.
-    pub(super) allow: Vec<String>,
+    /// It says which risks the user accepts.
+    pub(super) options: Options,
 }
 
 /// The rows that return.
@@ -58,13 +59,9 @@ struct Effects<'w> {
 }
 
 impl Rules {
-    fn allows(&self, id: &str) -> bool {
-        self.allow.iter().any(|allowed| allowed == id)
-    }
-
     /// Returns the message as a warning if its risk is accepted. Otherwise it becomes a problem.
     fn weigh(&self, id: &'static str, message: String, advice: &str, problems: &mut Problems) -> Option<String> {
-        if self.allows(id) {
+        if self.options.allows(id) {
             return Some(message);
         }
         problems.add_obstacle(id, format!("{message}\n{advice}"));
@@ -87,7 +84,8 @@ pub(super) fn plan(
     let created = &selection.dropped_tables(workspace);
     let triggers = &Triggers::new(workspace, created, rules.checks_foreign_keys)?;
     let scope = &Scope::new(workspace, selection, journal)?;
-    let (checks_foreign_keys, allows_reused_keys) = (rules.checks_foreign_keys, rules.allows(REUSED_KEYS));
+    let checks_foreign_keys = rules.checks_foreign_keys;
+    let allows_reused_keys = rules.options.allows(REUSED_KEYS);
     let found = Search { workspace, scope, selection, triggers, checks_foreign_keys, allows_reused_keys }.run()?;
     let choice = &choose(&found.candidates);
     let updates = merge_updates(&choice.updates, scope, selection);
@@ -260,7 +258,7 @@ impl<'w> Plan<'_, 'w> {
             let twins = self.workspace.count(&count(diff.target().path()))?;
             frame.setup.push(guard(&format!("({}) <= {twins}", count(quoted(&diff.old.name))), ROWS_ARRIVED));
         }
-        let tables: Vec<_> = written.values().map(|diff| diff.target()).collect();
+        let tables: Vec<_> = written.values().filter_map(|diff| diff.new).collect();
         frame.guard_schema(&tables, &triggers.all, skipped);
         frame.skip_triggers(&triggers.all, skipped);
         Ok(frame)

@@ -31,6 +31,8 @@ impl Rehearsal {
         connection.set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
         connection
             .execute_batch("PRAGMA synchronous = OFF; PRAGMA journal_mode = WAL; PRAGMA wal_autocheckpoint = 0")?;
+        // Each INSERT with several rows journals the pages that it changes.
+        connection.pragma_update(None, "temp_store", "MEMORY")?;
         connection.pragma_update(None, "foreign_keys", checks_foreign_keys)?;
         Ok(Self { connection, missing_part: None })
     }

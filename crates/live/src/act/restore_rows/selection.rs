@@ -46,7 +46,9 @@ impl RowSelection {
         }
         for table in &tables {
             if let Err(error) = self.prepare_query(workspace, table, "1") {
-                problems.add(format!("--where doesn't work for {}: {}", table.name, message_of(&error)));
+                let hint =
+                    if tables.len() > 1 { ". It applies to each --table, so use one run for each table" } else { "" };
+                problems.add(format!("--where doesn't work for {}: {}{hint}", table.name, message_of(&error)));
             }
         }
         if tables.len() == self.tables.len() {
