@@ -282,50 +282,51 @@ fn help_and_version_go_to_standard_output() {
     Usage: rqchart <COMMAND>
 
     Install and change:
-      apply        Install or change a release: run the preflight checks, and then the safe steps
-      plan         Show what a change does to a running cluster, and the safe steps
-      list         List the releases
-      history      List the revisions of a release
-      get          Print a part of a revision: its values or its manifests
-      rollback     Return to the manifests of an earlier revision; the rows stay as they are
-      delete       Delete a release, and keep its volumes
+      apply         Install or change a release: run the preflight checks, and then the safe steps
+      plan          Show what a change does to a running cluster, and the safe steps
+      list          List the releases
+      history       List the revisions of a release
+      get           Print a part of a revision: its values or its manifests
+      rollback      Return to the manifests of an earlier revision; the rows stay as they are
+      delete        Delete a release, and keep its volumes
 
     Watch, back up and repair:
-      status       Show whether a running cluster is healthy, who leads, and what is wrong
-      logs         Print the logs of all pods of a release, sorted by time
-      shell        Open rqlite's shell in a running cluster
-      backup       Save a checked backup of a running database, or run or list its scheduled backups
-      restore      Replace the data of a running cluster with a backup
-      recover      Repair a cluster that has lost its quorum or a Kubernetes node, or rebuild or move one pod
+      status        Show whether a running cluster is healthy, who leads, and what is wrong
+      logs          Print the logs of all pods of a release, sorted by time
+      shell         Open rqlite's shell in a running cluster
+      backup        Save a checked backup of a running database, or run or list its scheduled backups
+      restore       Replace the data of a running cluster with a backup
+      restore-rows  Compare a backup with the running database, and bring lost rows back; newer rows stay
+      recover       Repair a cluster that has lost its quorum or a Kubernetes node, or rebuild or move one pod
 
     Write values:
-      serve        Serve the web configurator on this machine
-      explain      Explain a setting (`storage.size`) or an id (`even-voters`), or search for words (`memory`)
-      show         Print a part of the chart
-      schema       Print the JSON Schema of values
-      import       Make values from what you have: manifests, a running cluster, or values of the official Helm chart
-      users        Make a Secret with users and passwords, for auth.existingSecret, or edit its users
+      serve         Serve the web configurator on this machine
+      explain       Explain a setting (`storage.size`) or an id (`even-voters`), or search for words (`memory`)
+      show          Print a part of the chart
+      schema        Print the JSON Schema of values
+      import        Make values from what you have: manifests, a running cluster, or values of the official Helm chart
+      users         Make a Secret with users and passwords, for auth.existingSecret, or edit its users
 
     Check values:
-      lint         Check values or finished manifests, and print errors and warnings
-      review       Plan the changes of all releases since a git commit, as Markdown for a pull request
-      simulate     Simulate failures and operations on the cluster that the values describe
-      test         Test values on your cluster: install a temporary release, cause failures, and scale it
+      lint          Check values or finished manifests, and print errors and warnings
+      review        Plan the changes of all releases since a git commit, as Markdown for a pull request
+      simulate      Simulate failures and operations on the cluster that the values describe
+      test          Test values on your cluster: install a temporary release, cause failures, and scale it
 
     Render for other tools:
-      template     Render the manifests of a release to standard output
-      secrets      Write the Secrets of auth.generate and tls.node.generate, for kubectl, Helm or GitOps
-      export       Write a release as a Helm chart, or a chart as a web configurator
-      fn           Render clusters inside kustomize or kpt, as a KRM function
-      post-render  Render clusters inside Helm, as a post-renderer
-      argocd       Render clusters inside Argo CD, as a config management plugin
+      template      Render the manifests of a release to standard output
+      secrets       Write the Secrets of auth.generate and tls.node.generate, for kubectl, Helm or GitOps
+      export        Write a release as a Helm chart, or a chart as a web configurator
+      fn            Render clusters inside kustomize or kpt, as a KRM function
+      post-render   Render clusters inside Helm, as a post-renderer
+      argocd        Render clusters inside Argo CD, as a config management plugin
 
     Edit the chart:
-      create       Write a chart of your own for --chart: a copy, or with --extend one that has only your changes
-      package      Write the chart as a reproducible archive
+      create        Write a chart of your own for --chart: a copy, or with --extend one that has only your changes
+      package       Write the chart as a reproducible archive
 
     Set up:
-      completion   Print a completion script for a shell
+      completion    Print a completion script for a shell
 
     Options:
       -h, --help     Print help
