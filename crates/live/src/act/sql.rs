@@ -28,12 +28,13 @@ use crate::error::{Error, Result};
 pub use answer::{SqlAnswer, StatementResult};
 pub use console::{SqlConsole, SqlScreen};
 pub use endpoint::{PodEndpoint, PodTask, SqlEndpoint};
+pub(super) use flags::FOREIGN_KEYS;
 pub(super) use judge::random_hazards;
 pub(super) use mirror::{Mirror, Reach};
 pub use piped::PipedInput;
 pub(super) use request::{EXECUTE, NESTED};
-pub(super) use session::{STATEMENT_BYTES, largest_request};
 pub use session::{SqlPlan, SqlSession};
+pub(super) use session::{counted_bytes, largest_request};
 pub use statement::SqlInput;
 
 /// How to run SQL. The default runs it despite warnings, except those that need `random-values` in [`Options::allow`](crate::Options::allow).

@@ -45,10 +45,7 @@ impl PartKind {
 impl Part {
     /// Returns the part whose absence has caused an error.
     pub(crate) fn missing_in(error: &rusqlite::Error) -> Option<Self> {
-        let message = match error {
-            rusqlite::Error::SqlInputError { msg, .. } => msg.clone(),
-            other => other.to_string(),
-        };
+        let message = message_of(error);
         let (name, kind) = ERRORS.iter().find_map(|(start, kind)| Some((message.split_once(start)?.1, *kind)))?;
         Some(Self { kind, name: name.trim_end_matches("()").to_owned() })
     }
@@ -61,6 +58,14 @@ impl Part {
             PartKind::Function => database.create_scalar_function(&*self.name, -1, flags, |_| Ok(Null)).is_ok(),
             PartKind::Module | PartKind::Tokenizer => false,
         }
+    }
+}
+
+/// Returns SQLite's message without the statement, which can have megabytes of rows.
+pub(crate) fn message_of(error: &rusqlite::Error) -> String {
+    match error {
+        rusqlite::Error::SqlInputError { msg, .. } => msg.clone(),
+        other => other.to_string(),
     }
 }
 

@@ -6,13 +6,13 @@ use petgraph::graph::NodeIndex;
 
 use super::choice::{Candidate, Candidates, Hold, Link, Work};
 use super::diff::{CHANGED, Diff, MISSING, RETURNED, RowId, joined, names};
-use super::failure::{Failure, Outcome, message_of};
+use super::failure::{Failure, Outcome};
 use super::schema::{Action, ForeignKey, has_name};
 use super::scope::Scope;
 use super::selection::RowSelection;
 use super::triggers::Triggers;
 use super::workspace::{Workspace, any_differs};
-use crate::observe::extensions::quoted;
+use crate::observe::extensions::{message_of, quoted};
 
 /// SQLite limits the depth of an expression.
 const MAX_TERMS: usize = 400;
@@ -134,10 +134,13 @@ impl Search<'_, '_> {
     /// and either SQLite would have reused their keys, or they have kept no other value.
     fn possibly_newer(&self, diff: &Diff<'_>) -> rusqlite::Result<BTreeSet<RowId>> {
         let new = diff.target();
+        if self.allows_reused_keys || !new.reuses_keys {
+            return Ok(BTreeSet::new());
+        }
         let mut explained = self.triggers.maintained_columns(new, new);
         explained.extend(self.selection.columns_of(diff).into_iter().chain(names(&new.key)).map(str::to_owned));
         let others = diff.columns_except(&explained);
-        if self.allows_reused_keys || !new.reuses_keys || others.is_empty() {
+        if others.is_empty() {
             return Ok(BTreeSet::new());
         }
         let differs = any_differs(&others);
@@ -203,7 +206,8 @@ impl Search<'_, '_> {
         let by_clients = changed_except(&ignored)?;
         ignored.extend(reset.iter().map(ToString::to_string));
         let is_key_reset = reset.iter().any(|column| has_name(&key.parent_columns, column));
-        Ok(ChangedParents { table, is_key_reset, by_clients, after_reset: changed_except(&ignored)? })
+        let after_reset = if reset.is_empty() { by_clients.clone() } else { changed_except(&ignored)? };
+        Ok(ChangedParents { table, is_key_reset, by_clients, after_reset })
     }
 
     fn parent_of(&self, found: &Found, parents: &ChangedParents, reference: &Reference) -> Parent {
@@ -229,7 +233,7 @@ impl Search<'_, '_> {
         parent: &Diff<'_>,
         mut visit: impl FnMut(Reference),
     ) -> rusqlite::Result<()> {
-        let shared: Vec<_> = key.columns.iter().filter(|column| has_name(&diff.columns, column)).collect();
+        let shared = diff.columns_among(&key.columns);
         let unlinked_value = |column: &str| {
             if [key.on_delete, key.on_update].contains(&Action::SetDefault) {
                 diff.target().column(column).and_then(|it| it.default.as_deref()).unwrap_or("NULL")

@@ -161,7 +161,7 @@ impl<'w> Diff<'w> {
     /// Lets the changed rows count as missing whose parent is lost, and whose rowid has a row with another parent.
     /// In a table without a key, that rowid is all that they have in common.
     pub(super) fn separate_children(&self, key: &ForeignKey, parent: &Diff<'_>) -> rusqlite::Result<()> {
-        let shared: Vec<_> = key.columns.iter().filter(|column| has_name(&self.columns, column)).collect();
+        let shared = self.columns_among(&key.columns);
         let children = format!(
             "SELECT diff.id FROM {} CROSS JOIN {} AS parent ON {} WHERE {CHANGED} AND {} AND {} IN (SELECT id FROM {} AS diff WHERE NOT {CHANGED})",
             self.rows(),
@@ -216,6 +216,11 @@ impl<'w> Diff<'w> {
     /// Returns the number of rows in a state.
     pub(super) fn count(&self, state: &str) -> rusqlite::Result<u64> {
         self.workspace.count(&format!("SELECT count(*) FROM {} AS diff WHERE {state}", self.name))
+    }
+
+    /// Returns those of some columns that both tables have.
+    pub(super) fn columns_among(&self, wanted: &[impl AsRef<str>]) -> Vec<&'w str> {
+        self.columns.iter().copied().filter(|column| has_name(wanted, column)).collect()
     }
 
     /// Returns the shared columns, except some.

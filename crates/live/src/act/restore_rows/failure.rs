@@ -3,13 +3,13 @@
 use std::io;
 
 use crate::error::{Error, Obstacle};
+use crate::observe::extensions::message_of;
 
 pub(super) type Outcome<T> = Result<T, Failure>;
 
 #[derive(Debug)]
 pub(super) enum Failure {
     Sqlite(rusqlite::Error),
-    File(io::Error),
     Refused(Problems),
     Other(Error),
 }
@@ -59,18 +59,9 @@ impl Failure {
     pub(super) fn reason(&self) -> String {
         match self {
             Self::Sqlite(error) => message_of(error),
-            Self::File(error) => error.to_string(),
             Self::Refused(problems) => problems.messages.join("\n"),
             Self::Other(error) => error.to_string(),
         }
-    }
-}
-
-/// Returns SQLite's message without the statement, which can have megabytes of rows.
-pub(super) fn message_of(error: &rusqlite::Error) -> String {
-    match error {
-        rusqlite::Error::SqlInputError { msg, .. } => msg.clone(),
-        other => other.to_string(),
     }
 }
 
@@ -82,7 +73,7 @@ impl From<rusqlite::Error> for Failure {
 
 impl From<io::Error> for Failure {
     fn from(error: io::Error) -> Self {
-        Self::File(error)
+        Self::Other(Error::cannot("write a temporary file", error))
     }
 }
 
@@ -97,7 +88,6 @@ impl From<Failure> for Error {
         let reason = failure.reason();
         let error = match failure {
             Failure::Sqlite(_) => Self::refused(format!("cannot compare the rows on this machine: {reason}")),
-            Failure::File(error) => Self::cannot("write a temporary file", error),
             Failure::Refused(problems) => Self::refused(reason).with_obstacles(problems.obstacles),
             Failure::Other(error) => error,
         };

@@ -290,6 +290,10 @@ impl<'w> Plan<'_, 'w> {
                 part.name
             )));
         }
+        // An INSERT without a trigger stores exactly what it is given, and changes no other row.
+        if effects.running.is_empty() && self.updates.is_empty() {
+            return Ok(None);
+        }
         let rehearsed = &self.workspace.attach_rehearsed(present)?;
         let Self { workspace, scope, .. } = *self;
         let side_effects =

@@ -5,8 +5,9 @@ use std::path::Path;
 use rusqlite::Connection;
 use rusqlite::config::DbConfig;
 
-use super::failure::{Failure, Outcome, message_of};
-use crate::observe::extensions::Part;
+use super::failure::{Failure, Outcome};
+use crate::act::sql::FOREIGN_KEYS;
+use crate::observe::extensions::{Part, message_of};
 
 /// The writes stay in the WAL of the download, so the file itself keeps the rows from before.
 pub(super) struct Rehearsal {
@@ -33,7 +34,7 @@ impl Rehearsal {
             .execute_batch("PRAGMA synchronous = OFF; PRAGMA journal_mode = WAL; PRAGMA wal_autocheckpoint = 0")?;
         // Each INSERT with several rows journals the pages that it changes.
         connection.pragma_update(None, "temp_store", "MEMORY")?;
-        connection.pragma_update(None, "foreign_keys", checks_foreign_keys)?;
+        connection.pragma_update(None, FOREIGN_KEYS, checks_foreign_keys)?;
         Ok(Self { connection, missing_part: None })
     }
 

@@ -10,7 +10,7 @@ use rqchart_core::internal::capacity::size_text;
 use super::failure::{Failure, Outcome};
 use super::frame::{DEFER_FOREIGN_KEYS, Frame};
 use super::journal;
-use crate::act::sql::STATEMENT_BYTES;
+use crate::act::sql::counted_bytes;
 
 /// The size of each of several transactions. Writes of clients wait for one, and much larger ones delay Raft's heartbeats.
 const PART_BYTES: u64 = 4 << 20;
@@ -62,7 +62,7 @@ fn part_bytes(largest_transaction: u64) -> u64 {
 
 impl Entry {
     fn cost(&self) -> u64 {
-        self.bytes as u64 + STATEMENT_BYTES
+        counted_bytes(self.bytes)
     }
 
     fn read(&self, file: &Mutex<File>) -> io::Result<String> {
@@ -141,7 +141,7 @@ impl Script {
     /// Returns the size of a transaction, as `shell` counts it.
     pub(super) fn bytes_of(&self, part: usize) -> u64 {
         let frame = [self.before(part), self.after(part)].concat();
-        let frame: u64 = frame.iter().map(|text| text.len() as u64 + STATEMENT_BYTES).sum();
+        let frame: u64 = frame.iter().map(|text| counted_bytes(text.len())).sum();
         frame + self.sent_entries(part).map(Entry::cost).sum::<u64>()
     }
 

@@ -6,10 +6,10 @@ use rqchart_core::internal::diagnostic::closest;
 use rusqlite::config::DbConfig;
 
 use super::diff::{Diff, RowId};
-use super::failure::{Outcome, Problems, message_of};
+use super::failure::{Outcome, Problems};
 use super::schema::{Table, TableKind, Trigger, has_name};
 use super::workspace::Workspace;
-use crate::observe::extensions::quoted;
+use crate::observe::extensions::{message_of, quoted};
 
 /// Which rows of a backup to bring back.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -78,8 +78,7 @@ impl RowSelection {
 
     /// Returns the columns to set back in a table.
     pub(super) fn columns_of<'w>(&self, diff: &Diff<'w>) -> Vec<&'w str> {
-        let is_named = |column: &&str| self.has_table(diff.old) && has_name(&self.columns, column);
-        diff.columns.iter().copied().filter(is_named).collect()
+        if self.has_table(diff.old) { diff.columns_among(&self.columns) } else { Vec::new() }
     }
 
     /// Returns the rows of a diff that meet the condition. `None` if no row of the backup does.

@@ -25,9 +25,7 @@ pub(super) struct SideEffects<'a, 'w> {
 impl SideEffects<'_, '_> {
     pub(super) fn check(&self, insertions: &[Insertion], updates: &[Update<'_>]) -> Outcome<()> {
         let mut problems = Problems::default();
-        // An INSERT without a trigger stores exactly what it is given.
-        let may_alter = !(self.running_triggers.is_empty() && updates.is_empty());
-        for (table, diff) in self.scope.diffs.iter().filter(|_| may_alter) {
+        for (table, diff) in &self.scope.diffs {
             let inserted = insertions.iter().filter(|it| it.table == *table).map(|it| it.row).collect();
             let mut written = BTreeMap::<_, BTreeSet<_>>::from([(same_typed_columns(diff), inserted)]);
             for update in updates.iter().filter(|it| it.table == *table) {

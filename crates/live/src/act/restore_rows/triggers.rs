@@ -5,7 +5,7 @@ use rqchart_core::internal::sql::{Hazard, tokens};
 use super::diff::joined;
 use super::schema::{Table, Trigger};
 use super::workspace::Workspace;
-use crate::act::sql::{Mirror, Reach, random_hazards};
+use crate::act::sql::{FOREIGN_KEYS, Mirror, Reach, random_hazards};
 use crate::error::Result;
 use crate::observe::extensions::quoted;
 
@@ -31,7 +31,7 @@ impl<'w> Triggers<'w> {
     pub(super) fn new(workspace: &'w Workspace, created: &[&'w Table], checks_foreign_keys: bool) -> Result<Self> {
         let mirror = Mirror::new(&workspace.present.definitions)?;
         if checks_foreign_keys {
-            mirror.turn_on("foreign_keys");
+            mirror.turn_on(FOREIGN_KEYS);
         }
         let mut all: Vec<_> = workspace.present.triggers.iter().collect();
         for table in created {

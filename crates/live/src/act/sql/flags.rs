@@ -1,6 +1,6 @@
 //! The pragmas that change what later statements do. All clients share a node's connection, so each request sets and resets them.
 
-pub(super) const FOREIGN_KEYS: &str = "foreign_keys";
+pub(crate) const FOREIGN_KEYS: &str = "foreign_keys";
 /// SQLite turns it off at the end of each transaction.
 pub(super) const DEFER_FOREIGN_KEYS: &str = "defer_foreign_keys";
 /// These also change the result of a query.

@@ -19,7 +19,7 @@ use crate::observe::schema;
 /// The memory that is assumed for pods without a limit.
 const USUAL_MEMORY: u64 = 1 << 30;
 /// What a statement counts besides its text.
-pub(crate) const STATEMENT_BYTES: u64 = 200;
+const STATEMENT_BYTES: u64 = 200;
 
 /// SQL that was judged, and can run.
 #[derive(Debug)]
@@ -254,8 +254,13 @@ pub(crate) fn largest_request(endpoint: &impl SqlEndpoint) -> u64 {
     largest_transaction(endpoint.memory_limit().unwrap_or(USUAL_MEMORY))
 }
 
+/// Returns how much a statement of some length counts towards the [`largest_request`].
+pub(crate) fn counted_bytes(length: usize) -> u64 {
+    length as u64 + STATEMENT_BYTES
+}
+
 fn request_bytes(statements: &[Statement<'_>]) -> u64 {
-    statements.iter().map(|statement| statement.text.len() as u64 + STATEMENT_BYTES).sum()
+    statements.iter().map(|statement| counted_bytes(statement.text.len())).sum()
 }
 
 fn drop_if_temporary(statement: &str) -> Option<String> {

@@ -3,6 +3,8 @@
 use rqchart_core::internal::sql::{begins_with, tokens};
 use rusqlite::Connection;
 
+use crate::observe::extensions::message_of;
+
 /// Opens an empty database that takes any collation.
 pub(super) fn scratch_database() -> rusqlite::Result<Connection> {
     let database = Connection::open_in_memory()?;
@@ -40,11 +42,7 @@ fn parse(statement: &str, schema: &str) -> String {
         database.execute_batch(schema)?;
         database.prepare(statement).map(drop)
     };
-    match prepare() {
-        Ok(()) => String::new(),
-        Err(rusqlite::Error::SqlInputError { msg, .. }) => msg,
-        Err(error) => error.to_string(),
-    }
+    prepare().err().as_ref().map_or_default(message_of)
 }
 
 #[cfg(test)]

@@ -4,8 +4,7 @@ use rqchart_core::internal::sql::{Token, has_word, tokens};
 use rusqlite::{Connection, Row};
 
 use super::{Action, Column, ForeignKey, KeyColumn, Schema, Table, TableKind, Trigger, all_rows, has_name};
-use crate::act::restore_rows::failure::message_of;
-use crate::observe::extensions::quoted;
+use crate::observe::extensions::{message_of, quoted};
 
 /// A column can hide each of these names of the rowid.
 const ROWID_NAMES: [&str; 3] = ["rowid", "_rowid_", "oid"];
