@@ -1,5 +1,7 @@
 //! Plays the same random commands with rqchart and with Helm. The results may differ only as docs/shipping.md says.
 
+pub mod moves;
+
 use std::collections::BTreeMap;
 use std::fs;
 
@@ -43,6 +45,12 @@ struct Command {
     is_unchanged: bool,
 }
 
+impl Command {
+    fn plain(verb: &'static str, version: u32) -> Self {
+        Self { verb, version, flag: "", fault: Fault::None, after: None, is_unchanged: false }
+    }
+}
+
 #[derive(Debug, PartialEq)]
 struct Played {
     has_succeeded: bool,
@@ -52,8 +60,7 @@ struct Played {
 
 fn sequence(seed: u64) -> Vec<Command> {
     let mut random = Random(seed);
-    let plain =
-        |verb, version| Command { verb, version, flag: "", fault: Fault::None, after: None, is_unchanged: false };
+    let plain = Command::plain;
     let mut commands = vec![plain("install", 1)];
     // The version that a rollback returns to, and that of the last success.
     let mut target = None;
@@ -214,9 +221,15 @@ fn compare(release: &Release, helm: &str, seed: u64) -> Outcome {
     release.ok("kubectl delete jobs --all").map(drop)
 }
 
-pub fn sequences(release: &Release, part: u64) -> Outcome {
+/// Leaves an empty namespace and the folder `chart`. Returns the path of Helm.
+fn prepare(release: &Release) -> Outcome<String> {
     let helm = programs::find("HELM", "helm").map_err(Failure::new)?.display().to_string();
     release.ok("rqchart delete rqdb --yes --delete-volumes; mkdir -p chart/templates")?;
     fs::write(release.path("chart/Chart.yaml"), "{apiVersion: v2, name: shop, version: 1.0.0}")?;
+    Ok(helm)
+}
+
+pub fn sequences(release: &Release, part: u64) -> Outcome {
+    let helm = prepare(release)?;
     (1..=SEQUENCES).try_for_each(|number| compare(release, &helm, part * SEQUENCES + number))
 }

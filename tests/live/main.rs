@@ -243,6 +243,8 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("like-helm-2", "{replicas: 1}", |it| like_helm::sequences(it, 1))),
     ("open", ("like-helm-3", "{replicas: 1}", |it| like_helm::sequences(it, 2))),
     ("open", ("like-helm-4", "{replicas: 1}", |it| like_helm::sequences(it, 3))),
+    ("open", ("like-helm-moves-1", "{replicas: 1}", |it| like_helm::moves::sequences(it, 0))),
+    ("open", ("like-helm-moves-2", "{replicas: 1}", |it| like_helm::moves::sequences(it, 1))),
     ("open", ("after-stateful-set", "{replicas: 1}", after_failure::stateful_set)),
     ("open", ("after-deployment", "{replicas: 1}", after_failure::deployment)),
     ("open", ("after-new-selector", "{replicas: 1}", after_failure::new_selector_and_undo)),

@@ -100,7 +100,7 @@ pub fn helm_with_backups(release: &Release) -> Outcome {
     release.expect(
         &format!("kubectl delete secret -l owner=helm; {APPLY} {backups} --yes --take-over"),
         0,
-        &["marks of Helm"],
+        &["marks of the Helm release rqdb"],
     )?;
     release.expect(&format!("{APPLY} {backups} --yes"), 0, &["Nothing is different"])?;
     check_has_values(release, backups)?;

@@ -9,6 +9,7 @@ mod decisions;
 mod disks;
 mod first_backup;
 mod going_back;
+mod helm;
 mod incidents;
 mod interrupted;
 mod library;

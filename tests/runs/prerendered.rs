@@ -1,15 +1,11 @@
-//! An application that another tool has rendered, and what Helm leaves behind.
-
-use std::io::Write as _;
+//! An application that another tool has rendered.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use flate2::Compression;
-use flate2::write::GzEncoder;
 use rqchart::values::Layer;
 use rqchart::{Renderer, Target};
+use rqchart_live::Desired;
 use rqchart_live::internal::ClusterExt as _;
-use rqchart_live::{Desired, ProblemKind};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::person::{desired, in_namespace};
 use crate::server::Server;
@@ -114,40 +110,5 @@ fn the_key_of_an_install_hook_lasts_as_long_as_the_data() {
         assert_eq!(stored_key(server).as_deref(), Some(FIRST));
         person.ok("delete --delete-volumes").await;
         assert_eq!(stored_key(server), None);
-    });
-}
-
-fn helm_record(name: &str, object: &Value) -> Value {
-    let mut packer = GzEncoder::new(Vec::new(), Compression::fast());
-    packer.write_all(json!({ "manifest": format!("---\n{object}\n") }).to_string().as_bytes()).unwrap();
-    let release = BASE64_STANDARD.encode(BASE64_STANDARD.encode(packer.finish().unwrap()));
-    let labels = json!({ "owner": "helm", "name": name, "status": "deployed" });
-    json!({ "metadata": { "name": format!("sh.helm.release.v1.{name}.v1"), "labels": labels }, "data": { "release": release } })
-}
-
-#[test]
-fn a_take_over_and_status_name_the_record_of_helm() {
-    in_namespace(async |server, person| {
-        person.ok("apply").await;
-        let marks = json!({ "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "default" });
-        server.patch("statefulsets/rqdb", json!({ "metadata": { "annotations": marks } }));
-        for name in ["shop", "other"] {
-            let metadata = json!({ "name": if name == "shop" { "rqdb" } else { name } });
-            let set = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": metadata });
-            server.create("secrets", helm_record(name, &set));
-        }
-        let command = "kubectl delete secret -l owner=helm,name=shop -n default";
-        let change =
-            Box::pin(person.cluster.prepare_apply(&desired(""), &person.options("--take-over"))).await.unwrap();
-        assert!(change.warnings.iter().any(|warning| warning.ends_with(command)), "{:?}", change.warnings);
-
-        person.ok("apply --take-over").await;
-        let records = async || {
-            let problems = person.problems().await.into_iter().filter(|it| it.id == ProblemKind::HelmRecordLeft);
-            problems.map(|problem| problem.next).collect::<Vec<_>>()
-        };
-        assert_eq!(records().await, [command]);
-        server.delete("secrets/sh.helm.release.v1.shop.v1");
-        assert_eq!(records().await, [""; 0]);
     });
 }

@@ -10,6 +10,7 @@ mod final_backup;
 pub(crate) mod generate;
 mod hooks;
 mod install_from_backup;
+mod let_go;
 mod recover;
 pub(crate) mod restore;
 pub(crate) mod restore_rows;

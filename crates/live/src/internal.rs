@@ -146,6 +146,7 @@ expose! {
     RevisionExt for Revision:
     fn presets(self: &Self) -> &Presets;
     fn reminders(self: &Self) -> &[String];
+    fn is_first_install(history: &[Self]) -> bool;
     fn version_records(history: &[Self]) -> Vec<Option<VersionRecord>>;
 }
 
@@ -158,4 +159,6 @@ expose! {
     ChangeExt for Change:
     fn allowed_obstacles(self: &Self) -> &[Obstacle];
     fn new_secrets(self: &Self) -> &[GeneratedSecret];
+    fn describe_application(self: &Self) -> Option<String>;
+    fn describe_other_tool(self: &Self) -> Option<String>;
 }

@@ -5,6 +5,7 @@ pub(crate) mod change;
 pub(crate) mod comparison;
 pub(crate) mod damage;
 pub(crate) mod diagnosis;
+mod helm_record;
 pub(crate) mod outage;
 pub(crate) mod placement;
 pub(crate) mod problems;

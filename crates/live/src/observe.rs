@@ -35,5 +35,6 @@ pub(crate) mod start_files;
 pub(crate) mod statistics;
 pub(crate) mod status;
 pub(crate) mod stored_snapshot;
+pub(crate) mod take_over;
 pub(crate) mod uploaders;
 pub(crate) mod workloads;

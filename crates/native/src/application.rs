@@ -10,7 +10,7 @@ use rqchart_yaml::writer;
 
 use crate::findings::{has_error, limited, locate, sort_by_location};
 use crate::objects::ManifestExt as _;
-use crate::{Document, Error, Input, Manifest, Operation, Rendered, document, objects};
+use crate::{Document, Error, Input, Manifest, Operation, Rendered, Target, document, objects};
 
 /// The folder in [`Document::template`] for these manifests.
 pub const APPLICATION_FOLDER: &str = "application";
@@ -67,6 +67,11 @@ pub impl Application {
     fn accepts(text: &str) -> bool {
         // Most texts are values, and shouldn't be parsed twice.
         text.contains("apiVersion") && objects::documents::has_key(&read::without_pull_notes(text), &["apiVersion"])
+    }
+
+    /// Returns an object as a release has it, if it comes as a manifest.
+    fn for_release(object: &Manifest, target: &Target) -> Manifest {
+        read::for_release(object, target)
     }
 
     /// Takes those objects of a release that have come as manifests.

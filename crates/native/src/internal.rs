@@ -23,7 +23,7 @@ pub use crate::values::secrets::{Search as SecretSearch, mask_secrets};
 pub use rqchart_yaml::writer::{document as yaml_document, string as yaml_string};
 
 pub mod ownership {
-    pub use crate::plan::ownership::{OWNER, Ownership, REVISION_OF, Standing, is_same};
+    pub use crate::plan::ownership::{OWNER, Ownership, REVISION_OF, Standing, is_same, tool, tool_title};
 }
 
 pub mod parts {
@@ -33,7 +33,7 @@ pub mod parts {
     pub use crate::plan::application::ApplicationChange;
     pub use crate::plan::application::passwords::{PasswordChange, secret_texts};
     pub use crate::releases::database_workloads::{database_workload, is_backup_job};
-    pub use crate::releases::parts::{Parts, take_hooks, take_old_hooks};
+    pub use crate::releases::parts::{Parts, has_application_workload, take_hooks, take_old_hooks};
     pub use crate::releases::roles::{ObjectRole, Roles, has_hook_annotation, is_workload};
     pub use crate::render::check::hooks::{helm_findings, kubectl_warning};
 }

@@ -37,7 +37,7 @@ pub(crate) const PAUSED: &str = "rqchart/paused";
 pub(crate) const BINDER_LABEL: &str = "rqchart/binds-claim";
 
 /// The label of the objects of an [`Application`](crate::Application), with the name of their release.
-pub(crate) const APPLICATION_LABEL: &str = "rqchart/application-of";
+pub const APPLICATION_LABEL: &str = "rqchart/application-of";
 
 /// A Kubernetes object, with its source.
 #[derive(Debug, Clone, PartialEq)]

@@ -26,7 +26,6 @@ use crate::Manifest;
 pub use rqchart_core::plan::{ConsequenceKind, Plan, PlanVerdict, Source, Sources};
 
 pub(crate) use read::{defaults::without as without_defaults, last_applied::was_applied, ownership};
-pub(crate) use stages::without_server;
 
 /// The items for rqchart's own crates.
 pub(crate) mod internal {
@@ -36,7 +35,7 @@ pub(crate) mod internal {
     pub use super::read::readiness::unready_reason;
     pub use super::read::sets::read as state;
     pub use super::read::{defaults::TOOL_MARKS, last_applied::LAST_APPLIED, left_claims};
-    pub use super::stages::{as_applied, differences, has_regenerated_value, plan_direct, plan_with};
+    pub use super::stages::{as_applied, differences, has_regenerated_value, plan_direct, plan_with, without_server};
     pub use crate::releases::running::{
         END_OF_OUTPUT, RunningRelease, get_all_command, get_command, running_releases, scripts_of, unseen_kinds,
     };

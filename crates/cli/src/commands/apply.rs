@@ -7,8 +7,8 @@ use rqchart::Chart;
 use rqchart::internal::SecretSearch;
 use rqchart_core::internal::remove_chart_key;
 use rqchart_core::plan::Source;
-use rqchart_live::internal::{ClusterExt as _, DesiredExt as _, Presets};
-use rqchart_live::{Cluster, Desired, Revision, RevisionStatus};
+use rqchart_live::internal::{ClusterExt as _, DesiredExt as _, Presets, RevisionExt as _};
+use rqchart_live::{Cluster, Desired, Revision};
 
 use crate::failure::Failure;
 use crate::flags::{ChartArgs, FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
@@ -152,7 +152,10 @@ impl ApplyArgs {
     ) -> Result<bool, Failure> {
         let namespace = cluster.namespace();
         match verb {
-            Verb::Install if cluster.has_release(name).await? && !is_first_install(&cluster.history(name).await?) => {
+            // A first install that has failed stays, and the same command must be able to finish or correct it.
+            Verb::Install
+                if cluster.has_release(name).await? && !Revision::is_first_install(&cluster.history(name).await?) =>
+            {
                 Err(Failure::new(format!("{name} exists already in {namespace}. To change it, run rqchart upgrade")))
             }
             Verb::Apply | Verb::Install => Ok(self.reuse_values),
@@ -203,10 +206,4 @@ impl ApplyArgs {
         let flags = ValueArgs { set_json: vec![values.to_string()], ..ValueArgs::default() };
         template_command(&arguments, &flags, SecretSearch::Wide)
     }
-}
-
-/// Whether no install has succeeded yet. Such a release stays, and the same command must be able to finish or correct it.
-fn is_first_install(history: &[Revision]) -> bool {
-    history.first().is_some_and(|first| first.is_install)
-        && history.iter().all(|revision| revision.status != RevisionStatus::Succeeded)
 }

@@ -67,7 +67,11 @@ pub(crate) fn run(args: &DeleteArgs) -> Result<Verdict, Failure> {
         if !deletion.hooks.is_empty() {
             output::print_prose(&format!("These hooks run:\n{}", list(&deletion.hooks)))?;
         }
-        output::print_prose(&format!("This deletes {name} in {namespace}:\n{}{kept}", list(&deletion.deleted)))?;
+        let head = match &deletion.owner {
+            Some(owner) => format!("{owner} manages {name} in {namespace} now. This removes rqchart's marks, and deletes only:"),
+            None => format!("This deletes {name} in {namespace}:"),
+        };
+        output::print_prose(&format!("{head}\n{}{kept}", list(&deletion.deleted)))?;
         deletion.shared.iter().for_each(|sentence| report::note(sentence));
         if let Some(backup) = &deletion.awaited_backup {
             report::warning(&format!(
@@ -83,6 +87,9 @@ pub(crate) fn run(args: &DeleteArgs) -> Result<Verdict, Failure> {
         }
         live::confirm(args.yes).await?;
         cluster.delete(&deletion).await?;
+        if let Some(owner) = &deletion.owner {
+            return output::print_prose(&format!("{name} still runs, and only {owner} manages it.\n")).map(|()| Verdict::Fine);
+        }
         let has_claims = deletion.kept.iter().any(|object| object.starts_with("PersistentVolumeClaim/"));
         let hint = if has_claims && !deletion.is_ephemeral && !args.delete_volumes {
             " Its PVCs stay: the same values bring the data back, and --delete-volumes deletes it."

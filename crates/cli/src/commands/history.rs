@@ -87,6 +87,9 @@ struct Row {
     paused: bool,
     chart: Option<String>,
     chart_source: Option<String>,
+    /// The Helm chart that has rendered its manifests.
+    application_chart: Option<String>,
+    app_version: Option<String>,
     /// Whether its application has been seen ready.
     was_ready: Option<bool>,
     /// Whether somebody has gone back from its application.
@@ -104,6 +107,8 @@ impl Row {
         let voters = state(&objects).sets.into_iter().find(|set| matches!(set.role, SetRole::Voters { .. }));
         let (replicas, image) = voters.map(|set| (if paused { Some(0) } else { set.replicas }, set.image)).unzip();
         let (chart, chart_source) = (revision.chart_label(), revision.chart_source().map(str::to_owned));
+        let application_chart = revision.application_chart();
+        let app_version = revision.application_version();
         let Revision { number, time, status, description, failure, .. } = revision;
         let replicas = replicas.flatten();
         let VersionRecord { readiness, is_given_up: given_up } = version.unwrap_or_default();
@@ -119,6 +124,8 @@ impl Row {
             paused,
             chart,
             chart_source,
+            application_chart,
+            app_version,
             was_ready,
             given_up,
         }
@@ -133,7 +140,7 @@ impl Row {
         }
     }
 
-    fn cells(&self, detail: Detail) -> [String; 8] {
+    fn cells(&self, detail: Detail) -> [String; 9] {
         let failure = self.failure.as_ref().and_then(|text| text.lines().next()).map(|line| format!(": {line}"));
         [
             self.revision.to_string(),
@@ -141,7 +148,8 @@ impl Row {
             cell(json!(self.status).as_str()),
             if self.paused { "paused".to_owned() } else { cell(self.replicas) },
             cell(self.image.as_ref().map(|image| detail.image(image))),
-            cell(self.chart.as_ref()),
+            cell(self.application_chart.as_ref().or(self.chart.as_ref())),
+            cell(self.app_version.as_ref()),
             cell(self.application()),
             format!("{}{}", self.description, failure.unwrap_or_default()),
         ]
@@ -152,15 +160,15 @@ pub(crate) fn history(args: &HistoryArgs) -> Result<Verdict, Failure> {
     args.cluster.run(async |cluster| {
         let history = read(&cluster, &args.cluster).await?;
         let older = args.max.map_or(0, |max| history.len().saturating_sub(max.get()));
-        let has_chart = history.iter().any(Revision::has_own_chart);
+        let has_chart = history.iter().any(|it| it.has_own_chart() || it.application_chart().is_some());
         let versions = Revision::version_records(&history);
         let rows: Vec<_> = history.into_iter().zip(versions).skip(older).map(Row::new).collect();
         let has_application = rows.iter().any(|row| row.application().is_some());
-        let hidden: Vec<_> = [(!has_chart).then_some("CHART"), (!has_application).then_some("APPLICATION")]
-            .into_iter()
-            .flatten()
-            .collect();
-        let head = ["REVISION", "TIME", "STATUS", "REPLICAS", "IMAGE", "CHART", "APPLICATION", "DESCRIPTION"];
+        let has_version = rows.iter().any(|row| row.app_version.is_some());
+        let optional = [("CHART", has_chart), ("APP-VERSION", has_version), ("APPLICATION", has_application)];
+        let hidden: Vec<_> = optional.into_iter().filter(|(_, is_shown)| !is_shown).map(|(name, _)| name).collect();
+        let head =
+            ["REVISION", "TIME", "STATUS", "REPLICAS", "IMAGE", "CHART", "APP-VERSION", "APPLICATION", "DESCRIPTION"];
         let table = |detail| text::table_without(&hidden, head, rows.iter().map(|row| row.cells(detail)));
         let text = match args.output {
             Format::Json => report::json::indented(&rows),

@@ -38,15 +38,28 @@ pub(crate) fn run(args: &ListArgs) -> Result<Verdict, Failure> {
     connection.run(async |cluster| {
         let releases = cluster.list(args.all_namespaces).await?;
         let names = || releases.iter().map(|release| &release.name);
-        let head = ["NAME", "NAMESPACE", "REVISION", "UPDATED", "STATUS", "READY", "IMAGE", "MANAGED-BY", "CHART"];
+        let head = [
+            "NAME",
+            "NAMESPACE",
+            "REVISION",
+            "UPDATED",
+            "STATUS",
+            "READY",
+            "IMAGE",
+            "MANAGED-BY",
+            "CHART",
+            "APP-VERSION",
+        ];
         let text = match (args.output, args.short) {
             (Format::Json, true) => report::json::indented(&names().collect::<Vec<_>>()),
             (Format::Json, false) => report::json::indented(&releases),
             (Format::Text, true) => names().map(|name| report::printable_lines(name)).collect(),
             (Format::Text, false) => {
-                let has_own_chart = releases.iter().any(|release| release.has_own_chart);
+                let has_chart = releases.iter().any(|it| it.has_own_chart || it.application_chart.is_some());
+                let has_version = releases.iter().any(|release| release.app_version.is_some());
                 let table = Detail::fitting(Width::of_stdout(), |detail| {
-                    let mut hidden = Vec::from_iter((!has_own_chart).then_some("CHART"));
+                    let mut hidden = Vec::from_iter((!has_chart).then_some("CHART"));
+                    hidden.extend((!has_version).then_some("APP-VERSION"));
                     hidden.extend((detail == Detail::Short && !args.all_namespaces).then_some("NAMESPACE"));
                     text::table_without(&hidden, head, releases.iter().map(|release| row(release, detail)))
                 });
@@ -57,7 +70,7 @@ pub(crate) fn run(args: &ListArgs) -> Result<Verdict, Failure> {
     })
 }
 
-fn row(release: &ReleaseSummary, detail: Detail) -> [String; 9] {
+fn row(release: &ReleaseSummary, detail: Detail) -> [String; 10] {
     [
         release.name.clone(),
         release.namespace.clone(),
@@ -67,6 +80,7 @@ fn row(release: &ReleaseSummary, detail: Detail) -> [String; 9] {
         format!("{}/{}", release.ready_replicas, release.replicas),
         cell(release.image.as_ref().map(|image| detail.image(image))),
         cell(release.managed_by.as_ref()),
-        cell(release.chart.as_ref()),
+        cell(release.application_chart.as_ref().or(release.chart.as_ref())),
+        cell(release.app_version.as_ref()),
     ]
 }

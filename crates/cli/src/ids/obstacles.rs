@@ -85,6 +85,11 @@ pub(super) const ALL: &[Row] = &[
         "Correct the command that renders them: docs/shipping.md. `--reuse-application` keeps the stored manifests. To keep only the database, add `--allow dropped-manifests`.",
     ),
     (
+        "helm-pending",
+        "`--take-over` would take objects from a Helm release while Helm installs, changes or uninstalls it.",
+        "Wait until Helm has ended. If Helm was killed, add `--allow helm-pending`. The way back then leads to the last revision that Helm has deployed.",
+    ),
+    (
         "no-password",
         "A first install has no users, or lets everybody read or change the data, and its values don't say that it is open.",
         "Set `auth.generate` to true: docs/users.md. If it may be open, set `auth.openTo` to `namespace` or `all`, or add `--allow no-password`.",

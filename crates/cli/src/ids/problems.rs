@@ -388,7 +388,7 @@ pub(super) const WARNINGS: &[Row] = &[
     (
         "helm-record-left",
         "rqchart has taken objects over from Helm, but Helm still lists their release. `helm uninstall` would delete them.",
-        "Run the printed command. It deletes only the Secrets with Helm's record.",
+        "If Helm manages no other object with it, run the printed command. It deletes only the Secrets with Helm's record. Otherwise keep the record, and follow the printed advice.",
     ),
     (
         "unsafe-setting",

@@ -42,7 +42,7 @@ pub(crate) struct ChangeArgs {
     /// Accept a risk or a failed preflight check that a message has named, or hide a warning about the values
     #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = allow::parse)]
     allow: Vec<String>,
-    /// Remove the marks of Helm, Argo CD or Flux, if that tool no longer manages the release
+    /// Take the objects of the manifests from Helm, Argo CD or Flux. Their other objects stay
     #[arg(long)]
     take_over: bool,
     /// Folder for the backups that steps take. With it, a backup is also saved before the hooks, unless the database is new [default: .]
@@ -223,6 +223,15 @@ fn show(
 ) -> Result<Option<Verdict>, Failure> {
     let release = format!("{} in {}", desired.release(), cluster.namespace());
     if let Some(owner) = &change.owner {
+        if let Some(objects) = change.describe_other_tool() {
+            print_prose(&format!(
+                "{owner} manages some of these objects, so rqchart changes nothing: {objects}.\n\
+                 To move them to rqchart, add --take-over. With --dry-run, that shows the plan first.\n\
+                 To leave them there, apply the database's values alone: without their manifests, --reuse-values and \
+                 --reuse-application."
+            ))?;
+            return Ok(Some(Verdict::NeedsSteps));
+        }
         if desired.objects().iter().any(rqchart::Manifest::is_prerendered) {
             print_prose(&format!(
                 "{owner} manages some objects of {release}, so rqchart changes nothing. To move them to rqchart, add --take-over. \
@@ -240,6 +249,9 @@ fn show(
         return Ok(Some(Verdict::NeedsSteps));
     }
     print_prose(&format!("Plan for {release}\n{}", direct_text(&change.plan)))?;
+    if let Some(sentence) = change.describe_application() {
+        print_prose(&format!("\n{sentence}\n"))?;
+    }
     let secrets: Vec<_> = change.new_secrets().iter().map(|secret| format!("Secret/{}", secret.name)).collect();
     if !secrets.is_empty() {
         print_prose(&format!("\nBefore these steps, rqchart generates {}.\n", secrets.join(" and ")))?;
@@ -328,7 +340,7 @@ fn summary(desired: &Desired, revision: &Revision, user: Option<&str>) -> String
     }
     let mut text = format!("Done: {state}, and all its pods are working members.\n");
     // For later revisions, the plan has listed the changes.
-    if revision.number == 1 {
+    if revision.number == 1 || revision.is_install {
         text.push('\n');
         for line in desired.features() {
             text.push_str(&format!("  {} {}\n", if line.is_risk { '!' } else { '-' }, line.text));

@@ -33,10 +33,9 @@ use k8s_openapi::api::core::v1::Namespace;
 use rqchart::internal::objects::ManifestExt as _;
 use serde_json::json;
 
+use crate::act::let_go::returned_objects;
 use crate::connect::activity::{Holder, only_waiting};
 use crate::connect::cluster::Cluster;
-use crate::connect::guard::Guard;
-use crate::connect::kubernetes::runs_rqlite;
 use crate::error::{ErrorKind, ReleaseState, Result, permitted};
 use crate::judge::change::{self, ApplyOptions, Change, Desired, Obstacle};
 use crate::observe::revision::Revision;
@@ -153,16 +152,7 @@ impl Cluster {
             Box::pin(self.protect_backups(&desired.release, copy)).await?;
         }
         self.create_secrets(&change.new_secrets).boxed().await?;
-        if options.take_over {
-            let guard = Guard::with(&self.api, found.ownership.clone());
-            // The marks of the database show which other objects have the same owner, so they go last.
-            let (sets, others): (Vec<_>, Vec<_>) = found.objects.iter().partition(|it| runs_rqlite(it));
-            for object in others.into_iter().chain(sets) {
-                if let Some(objects) = self.api.like(object).await? {
-                    self.options.retry(|| takeover::take(&guard, &objects, &object.name)).await?;
-                }
-            }
-        }
+        self.let_go(&desired.release, &returned_objects(found, history)).boxed().await?;
         self.delete_leftovers(&desired.release, change).await?;
         self.mark_objects(found, &found.objects.iter().chain(&found.claims).collect::<Vec<_>>()).await?;
         if change.kind.needs_healthy_cluster() {
@@ -175,7 +165,11 @@ impl Cluster {
                 .await
                 .map_err(|it| it.with_state(ReleaseState::Unchanged));
         }
-        Run::new(self, &desired.release, options, change.revision(), history.clone()).start().await
+        if let Some(inherited) = &change.inherited {
+            self.save_revision(&desired.release, inherited).await?;
+        }
+        let earlier = history.iter().chain(&change.inherited).cloned().collect();
+        Run::new(self, &desired.release, options, change.revision(), earlier).start().await
     }
 
     /// Ends a run that has nothing to change. It can still wait for the application, and record that it is ready.

@@ -2,6 +2,7 @@
 
 mod hooks;
 mod notes;
+mod returned;
 
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::batch::v1::CronJob;
@@ -17,12 +18,14 @@ use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::internal::plan::{Set, SetRole};
 use serde_json::json;
 
+use crate::act::let_go::returned_objects;
 use crate::connect::cluster::Cluster;
 use crate::connect::guard::{Guard, Removal};
 use crate::connect::kubernetes::{of_kind, reference};
 use crate::error::{Error, Result, permitted};
 use crate::observe::inventory::Inventory;
-use crate::observe::revision::{Revision, applied_by, newest};
+use crate::observe::owner::Owner;
+use crate::observe::revision::{Revision, applied_by, is_part, newest};
 use hooks::{DeleteHooks, POST_DELETE, PRE_DELETE};
 
 /// What deleting a release does. Nothing has changed yet.
@@ -43,6 +46,8 @@ pub struct Deletion {
     pub hooks: Vec<String>,
     /// Why these hooks can't run. [`Cluster::prepare_delete_without_hooks`] is the way then.
     pub refusal: Option<String>,
+    /// The tool that manages the database now. The database stays then, and only rqchart's marks and revisions are removed.
+    pub owner: Option<Owner>,
     release: String,
     scope: Scope,
 }
@@ -59,6 +64,8 @@ struct SortedObjects {
     deleted: Vec<Manifest>,
     kept: Vec<Manifest>,
     revisions: Vec<Manifest>,
+    /// The objects that another tool manages now.
+    returned: Vec<Manifest>,
     shared: Vec<String>,
     found: Inventory,
     hooks: DeleteHooks,
@@ -68,7 +75,7 @@ impl Cluster {
     /// Finds what deleting a release would delete, and what stays. Changes nothing.
     ///
     /// # Errors
-    /// If there is no such release, or another tool manages it.
+    /// If there is no such release, or another tool manages it and it has no revision.
     pub async fn prepare_delete(&self, release: &str, with_volumes: bool) -> Result<Deletion> {
         Box::pin(self.plan_deletion(release, Scope { with_volumes, with_hooks: true })).await
     }
@@ -82,7 +89,7 @@ impl Cluster {
     }
 
     async fn plan_deletion(&self, release: &str, scope: Scope) -> Result<Deletion> {
-        let SortedObjects { deleted, kept, revisions, shared, found, hooks } =
+        let SortedObjects { deleted, kept, revisions, shared, found, hooks, .. } =
             self.sort_objects(release, scope).await?;
         if deleted.is_empty() && revisions.is_empty() {
             let has_volumes = kept.iter().any(is_volume);
@@ -100,7 +107,8 @@ impl Cluster {
         ]
         .map(|objects| objects.iter().map(|it| found.ownership.describe(it)).collect());
         let (hooks, release) = (hooks.titles(), release.to_owned());
-        Ok(Deletion { deleted, is_ephemeral, kept, shared, awaited_backup, hooks, refusal, release, scope })
+        let owner = found.owner;
+        Ok(Deletion { deleted, is_ephemeral, kept, shared, awaited_backup, hooks, refusal, owner, release, scope })
     }
 
     /// Deletes a release and its revisions, and waits until they are gone. If this is interrupted, a second run finishes it.
@@ -137,10 +145,13 @@ impl Cluster {
         if Box::pin(self.run_delete_hooks(release, &mut sorted.hooks, PRE_DELETE)).await? {
             sorted = self.sort_objects(release, scope).await?; // with the objects of these hooks
         }
-        let SortedObjects { deleted, kept, mut revisions, found, mut hooks, .. } = sorted;
+        let SortedObjects { deleted, kept, mut revisions, returned, found, mut hooks, .. } = sorted;
+        Box::pin(self.let_go(release, &returned)).await?;
         let known = (release, &[deleted.as_slice(), &kept].concat()[..]);
         // Once the StatefulSets are gone, only a mark shows whose these are.
-        self.mark_objects(&found, &of_kind(known.1, "PersistentVolumeClaim")).await?;
+        if found.owner.is_none() {
+            self.mark_objects(&found, &of_kind(known.1, "PersistentVolumeClaim")).await?;
+        }
         let (sets, mut others): (Vec<_>, Vec<_>) =
             deleted.into_iter().partition(|object| object.is_kind("StatefulSet"));
         others.sort_by_key(|it| !named_by_scripts(it).is_empty()); // the scripts identify the rest for a second run
@@ -163,8 +174,8 @@ impl Cluster {
             }
         }
         Box::pin(self.run_delete_hooks(release, &mut hooks, POST_DELETE)).await?;
-        // The one with the progress of the hooks goes last.
-        revisions.sort_by_key(|secret| hooks.is_stored_in(release, secret));
+        // The one with the progress of the hooks is the last revision. Without its parts, a revision couldn't be read.
+        revisions.sort_by_key(|secret| (is_part(secret), hooks.is_stored_in(release, secret)));
         for revision in &revisions {
             self.delete_revision(release, &revision.name).await?;
         }
@@ -173,25 +184,27 @@ impl Cluster {
 
     async fn sort_objects(&self, release: &str, Scope { with_volumes, with_hooks }: Scope) -> Result<SortedObjects> {
         let (revisions, history) = (self.revision_secrets(release).await?, self.own_history(release).await?);
-        let all_hooks = history.iter().flat_map(Revision::hooks);
-        let found = self
-            .inventory(release, &applied_by(&history).into_iter().chain(all_hooks).collect::<Vec<_>>(), &[])
-            .await?;
-        let hooks = if with_hooks { DeleteHooks::new(&history) } else { DeleteHooks::default() };
-        if let Some(owner) = found.owner {
+        let all_hooks: Vec<_> = history.iter().flat_map(Revision::hooks).collect();
+        let mut found = self.inventory(release, &[applied_by(&history).as_slice(), &all_hooks].concat(), &[]).await?;
+        if let Some(owner) = found.owner.as_ref().filter(|_| revisions.is_empty()) {
             return Err(Error::refused(format!(
                 "{owner} manages this release, so delete it there. If it no longer does, run rqchart apply with --take-over first"
             )));
         }
+        let of_owner = returned::take_out(&mut found, &all_hooks);
+        let returned = returned_objects(&found, &history);
+        let runs_hooks = with_hooks && !found.has_lost_application();
+        let hooks = if runs_hooks { DeleteHooks::new(&history) } else { DeleteHooks::default() };
         if with_volumes && !of_kind(&found.objects, "PersistentVolumeClaim").is_empty() {
             self.api.list::<CronJob>("").await?; // it must be known whether another release keeps its backups there
         }
         let roles = Roles::read(&found.objects);
         let is_for_database = |object: &Manifest| roles.get(object).is_some_and(ObjectRole::is_built_in);
-        let jobs = self.helper_jobs(&found.ownership).await?;
-        let (mut deleted, mut kept, mut of_others) = (Vec::new(), Vec::new(), found.foreign.clone());
+        let jobs = if found.owner.is_none() { self.helper_jobs(&found.ownership).await? } else { Vec::new() };
+        let (mut deleted, mut kept, mut of_others) = (Vec::new(), of_owner, found.foreign.clone());
         let mut secrets = permitted(self.api.list::<Secret>(&application_selector(release)).await)?.unwrap_or_default();
-        secrets.retain(|secret| is_hook_secret(secret) && found.find(secret).is_none());
+        secrets
+            .retain(|secret| is_hook_secret(secret) && found.find(secret).is_none() && !found.has_lost_application());
         let objects = found.objects.iter().chain(&jobs).chain(&secrets).chain(&found.claims);
         for object in objects.filter(|it| !hooks.runs_last(it)).cloned() {
             let contains_others = matches!(object.known_kind(), "Namespace" | "CustomResourceDefinition");
@@ -206,7 +219,7 @@ impl Cluster {
             }
         }
         // The data on the volumes needs its users, so their Secrets go last.
-        let keeps_data = kept.iter().any(is_volume);
+        let keeps_data = found.owner.is_some() || kept.iter().any(is_volume);
         for secret in Box::pin(self.generated_secrets(release, &found)).await? {
             match found.ownership.judge(&secret) {
                 _ if keeps_data => kept.push(secret),
@@ -222,7 +235,7 @@ impl Cluster {
         );
         of_others.extend(found.similar.iter().map(|object| (object.clone(), unsure.clone())));
         let shared = [found.explain_staying(&of_others), found.explain_only_labelled(&self.commands(release))].concat();
-        Ok(SortedObjects { deleted, kept, revisions, shared, found, hooks })
+        Ok(SortedObjects { deleted, kept, revisions, returned, shared, found, hooks })
     }
 
     /// Returns the Secrets that were generated for a release, unless a controller writes them now.

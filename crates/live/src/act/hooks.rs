@@ -13,14 +13,13 @@ use rqchart::internal::views::ObjectExt as _;
 use serde_json::json;
 
 use crate::connect::cluster::Cluster;
-use crate::connect::guard::{Guard, Owned};
+use crate::connect::guard::{Guard, HOOK_RUN, Owned};
 use crate::connect::kubernetes::{MANAGER, Objects, reference};
 use crate::connect::sent_object::for_server;
 use crate::error::{Error, Result, permitted};
 use crate::observe::revision::Revision;
 pub(super) use ending::Patience;
 
-const RUN: &str = "rqchart/hook-run";
 const TIME_TO_LIVE: &str = "ttlSecondsAfterFinished";
 
 /// The hooks of one event in one run.
@@ -68,7 +67,7 @@ impl HookRun<'_> {
         let (options, kind) = (&self.cluster.options, self.kind(hook).await?);
         let mut exists = false;
         if let Some(live) = options.retry(|| kind.get(&hook.0.name)).await? {
-            if live.annotation(RUN) == Some(&self.id) {
+            if live.annotation(HOOK_RUN) == Some(&self.id) {
                 return Ok(());
             }
             check_owner(&self.guard, &live)?;
@@ -77,9 +76,9 @@ impl HookRun<'_> {
             exists = !(is_replaced && self.delete(hook).await?);
         }
         let mut object = if hook.runs() { hook.0.object.clone() } else { for_server(hook.0) };
-        let is_marked = !exists || self.owned(hook).await?.is_some_and(|it| it.object.annotation(RUN).is_some());
+        let is_marked = !exists || self.owned(hook).await?.is_some_and(|it| it.object.annotation(HOOK_RUN).is_some());
         if is_marked {
-            object["metadata"]["annotations"][RUN] = json!(self.id);
+            object["metadata"]["annotations"][HOOK_RUN] = json!(self.id);
         }
         if self.guard.ownership.lacks_mark(hook.0) {
             object["metadata"]["annotations"][OWNER] = json!(self.guard.ownership.mark(hook.0));
@@ -91,7 +90,7 @@ impl HookRun<'_> {
         object["spec"].as_object_mut().map(|spec| spec.shift_remove(TIME_TO_LIVE));
         let create = || async {
             match kind.get(&hook.0.name).await? {
-                Some(live) if live.annotation(RUN) == Some(&self.id) => Ok(()),
+                Some(live) if live.annotation(HOOK_RUN) == Some(&self.id) => Ok(()),
                 _ => Owned::create(kind.clone(), &object).await.map(drop),
             }
         };
@@ -109,7 +108,7 @@ impl HookRun<'_> {
         for hook in self.hooks[..last].iter().rev() {
             let hook = Hook(hook);
             let policy = if Some(hook.0) == failed { "hook-failed" } else { "hook-succeeded" };
-            let owned = self.owned(hook).await?.filter(|it| it.object.annotation(RUN) == Some(&self.id));
+            let owned = self.owned(hook).await?.filter(|it| it.object.annotation(HOOK_RUN) == Some(&self.id));
             match (owned, hook.time_to_live()) {
                 (Some(_), seconds) if hook.has_policy(policy) || seconds == Some(0) => _ = self.delete(hook).await?,
                 (Some(owned), Some(seconds)) => {
@@ -129,7 +128,7 @@ impl HookRun<'_> {
     async fn delete(&self, hook: Hook<'_>) -> Result<bool> {
         let Some(owned) = self.owned(hook).await? else { return Ok(true) };
         let is_volume = owned.object.kind.starts_with("PersistentVolume");
-        if is_volume || !hook.runs() && owned.object.annotation(RUN).is_none() {
+        if is_volume || !hook.runs() && owned.object.annotation(HOOK_RUN).is_none() {
             return Ok(false);
         }
         if hook.runs() {

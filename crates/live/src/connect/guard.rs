@@ -6,13 +6,18 @@
 use k8s_openapi::Resource;
 use kube::api::{DeleteParams, Preconditions};
 use rqchart::Manifest;
+use rqchart::internal::objects::APPLICATION_LABEL;
 use rqchart::internal::ownership::{OWNER, Ownership, Standing};
+use rqchart::internal::plan::LAST_APPLIED;
 use rqchart::internal::views::ObjectExt as _;
 use serde_json::{Value, json};
 
 use crate::connect::databases::Databases;
-use crate::connect::kubernetes::{Api, Objects, reference};
+use crate::connect::kubernetes::{Api, MANAGER, Objects, reference};
 use crate::error::{Error, ErrorKind, Result};
+
+/// The annotation of a hook's object, with the run that has created it.
+pub(crate) const HOOK_RUN: &str = "rqchart/hook-run";
 
 /// Judges objects for one release. Make a new one after a long wait, because it knows the other objects only as they were.
 pub(crate) struct Guard {
@@ -140,6 +145,27 @@ impl Guard {
         }
         // It isn't a part of the manifest, so plans and other tools see no difference.
         owned.patch(&json!({ "metadata": { "annotations": { OWNER: self.ownership.mark(&owned.object) } } })).await
+    }
+
+    /// Removes what the release has added to an object that somebody else manages now.
+    ///
+    /// While rqchart is one of the managers of a field, no other tool can remove that field.
+    pub(crate) async fn let_go(&self, kind: &Objects, name: &str) -> Result<()> {
+        let Some(live) = kind.get(name).await?.filter(|live| self.ownership.may_have_traces(live)) else {
+            return Ok(());
+        };
+        let mut managers: Vec<_> = live.managed_fields().filter(|entry| entry["manager"] != MANAGER).cloned().collect();
+        // The server takes an empty list for no change.
+        if managers.is_empty() {
+            managers.push(json!({}));
+        }
+        let metadata = json!({
+            "resourceVersion": live.resource_version(),
+            "managedFields": managers,
+            "labels": { APPLICATION_LABEL: null },
+            "annotations": { OWNER: null, LAST_APPLIED: null, HOOK_RUN: null },
+        });
+        kind.patch(name, &json!({ "metadata": metadata })).await.map(drop)
     }
 
     async fn read_object(

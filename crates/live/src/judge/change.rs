@@ -15,6 +15,7 @@ pub(crate) mod facts;
 mod first_sql;
 mod going_back;
 pub(crate) mod ids;
+mod inherited;
 pub(crate) mod intent;
 mod kept_sizes;
 mod losses;
@@ -32,6 +33,7 @@ mod put_back;
 pub(crate) mod reinstall;
 pub(crate) mod resume;
 pub(crate) mod revert;
+mod take_over;
 pub(crate) mod volume_sizes;
 mod warnings;
 
@@ -42,7 +44,8 @@ use rqchart_core::plan::{ConsequenceKind, ObjectRef, Plan, Source, Sources};
 
 use crate::connect::kubernetes::of_kind;
 use crate::error::{Error, Result};
-use crate::observe::revision::{FirstBackup, Revision, RevisionStatus};
+use crate::observe::revision::application::applied_application;
+use crate::observe::revision::{FirstBackup, Revision, RevisionStatus, next_number};
 use application::ApplicationPart;
 use facts::Facts;
 use planner::Planner;
@@ -78,9 +81,11 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
         plan.chart = chart;
         return Ok(Change::new(plan, desired, options, facts));
     }
-    let request = Request::new(desired, options, &facts, !leftovers.is_empty());
+    let inherited = inherited::revision(desired, &facts);
+    let request = Request::new(desired, options, &facts, inherited.as_ref(), !leftovers.is_empty());
     let (request, whole) = application_only::narrow(request)?;
-    let mut warnings = warnings::about_managers(&whole);
+    let mut warnings = take_over::warnings(&facts);
+    warnings.extend(warnings::about_managers(&whole));
     warnings.extend(desired.kept_sizes.iter().map(ToString::to_string));
 
     let application = ApplicationPart::find(&request, &whole);
@@ -106,8 +111,12 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
     let (new_secrets, lost_secrets) =
         if kind.leaves_database() { Default::default() } else { new_secrets::decide(&facts) };
 
-    let mut change = Change { new_secrets, leftovers, kind, application, ..Change::new(plan, desired, options, facts) };
+    let pending = take_over::check_pending(&facts);
+
+    let change = Change::new(plan, desired, options, facts);
+    let mut change = Change { new_secrets, leftovers, kind, application, inherited, ..change };
     change.warnings.extend(warnings);
+    change.refuse(pending);
     change.refuse(no_password.into_iter().chain(incomplete_users).chain(lost_secrets));
     change.refuse(paused);
     change.refuse(random_values);
@@ -121,17 +130,35 @@ struct Request<'a> {
     desired: &'a Desired,
     options: &'a ApplyOptions,
     facts: &'a Facts,
+    /// See [`inherited`].
+    inherited: Option<&'a Revision>,
     planner: Planner,
     /// See [`reinstall`].
     starts_over: bool,
 }
 
 impl<'a> Request<'a> {
-    fn new(desired: &'a Desired, options: &'a ApplyOptions, facts: &'a Facts, starts_over: bool) -> Self {
+    fn new(
+        desired: &'a Desired,
+        options: &'a ApplyOptions,
+        facts: &'a Facts,
+        inherited: Option<&'a Revision>,
+        starts_over: bool,
+    ) -> Self {
         // An install that starts over knows that its PVCs are empty. The plan would warn of their data.
         let claims = if starts_over { &[] } else { facts.found.claims.as_slice() };
         let planner = Planner::new(&facts.found, claims, facts.storage.as_deref(), facts.version);
-        Self { desired, options, facts, planner, starts_over }
+        Self { desired, options, facts, inherited, planner, starts_over }
+    }
+
+    /// Returns the number of the run's revision.
+    fn number(&self) -> u32 {
+        next_number(&self.facts.history) + u32::from(self.inherited.is_some())
+    }
+
+    /// Returns the revision with the application that runs now.
+    fn present_application(&self) -> Option<&'a Revision> {
+        self.inherited.or_else(|| applied_application(&self.facts.history))
     }
 
     fn sides(&self) -> ApplicationChange<'_> {

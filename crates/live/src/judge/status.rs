@@ -184,9 +184,12 @@ pub(crate) fn decide(facts: StatusFacts) -> Result<Status> {
     problems.extend(problems::application::find(&seen, &facts.load));
     problems.extend(neighbours::shared_services(&objects.live, &facts.sets));
     problems.extend(facts.foreign_address.map(|address| neighbours::foreign_address(&seen.commands, &address)));
-    problems.extend(facts.helm_records.iter().map(|record| {
-        Problem::warning(ProblemKind::HelmRecordLeft, record.risk(), record.delete_command(&seen.commands))
-    }));
+    problems.extend(
+        facts
+            .helm_records
+            .iter()
+            .map(|record| Problem::warning(ProblemKind::HelmRecordLeft, record.risk(), record.advice(&seen.commands))),
+    );
     problems.extend(of_access);
     let workloads = facts.workloads;
     if !seen.is_paused() {

@@ -1,4 +1,4 @@
-//! Finds Helm's records of a release that rqchart has taken over. With such a record, `helm uninstall` still deletes its objects.
+//! Reads the records in which Helm stores the revisions of its releases.
 
 use std::collections::BTreeSet;
 use std::io::Read as _;
@@ -11,64 +11,78 @@ use rqchart::Manifest;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::objects::parse_text;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart_core::internal::plan::{HelmRelease, quoted};
+use rqchart_core::internal::plan::HelmRelease;
 use serde::Deserialize;
 
-use crate::connect::commands::Commands;
-use crate::connect::kubernetes::runs_rqlite;
+use crate::connect::kubernetes::Api;
 use crate::connect::release::Release;
-use crate::observe::inventory::is_same;
+use crate::observe::inventory::{is_same, named};
 use crate::observe::revision::{Revision, applied_by};
 
 /// Selects the Secrets that Helm would uninstall a release with.
 const CURRENT: &str = "owner=helm,status notin (superseded,uninstalled)";
 const MAX_UNPACKED: u64 = 64 << 20;
 
-/// A release of Helm that has objects of an rqchart release.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// One revision of a Helm release.
+#[derive(Debug, Clone)]
 pub(crate) struct HelmRecord {
-    release: HelmRelease,
-    has_database: bool,
+    pub(crate) release: HelmRelease,
+    pub(crate) number: u32,
+    /// Such as `deployed`, `failed` or `pending-upgrade`.
+    pub(crate) status: String,
+    /// As they were rendered, so they may lack their namespace. Empty if the record can't be read.
+    pub(crate) objects: Vec<Manifest>,
+    pub(crate) hooks: Vec<Manifest>,
+}
+
+/// A Helm release whose records have objects that rqchart has taken over. `helm uninstall` would still delete these.
+#[derive(Debug, Clone)]
+pub(crate) struct LeftRecord {
+    pub(crate) release: HelmRelease,
+    pub(crate) taken: Vec<Manifest>,
+    /// The objects that Helm still manages with it.
+    pub(crate) managed: Vec<Manifest>,
 }
 
 impl HelmRecord {
-    /// Returns the releases that Helm's marks on some objects name.
-    pub(crate) fn from_marks(objects: &[Manifest]) -> Vec<Self> {
-        let mark = |object: &Manifest| {
-            let [name, namespace] =
-                ["name", "namespace"].map(|it| object.annotation(&format!("meta.helm.sh/release-{it}")));
-            Some((HelmRelease::new(name?, namespace.or(object.namespace.as_deref())?), runs_rqlite(object)))
-        };
-        Self::merged(objects.iter().filter_map(mark))
+    /// Returns the records of a release that aren't superseded, the oldest first. There are none if they can't be listed.
+    pub(crate) async fn of_release(api: &Api, release: &HelmRelease) -> Vec<Self> {
+        Self::list(&api.in_namespace(Some(&release.namespace)), &format!("name={},{CURRENT}", release.name)).await
     }
 
-    fn merged(found: impl Iterator<Item = (HelmRelease, bool)>) -> Vec<Self> {
-        let mut records: Vec<Self> = Vec::new();
-        for (release, has_database) in found {
-            match records.iter_mut().find(|known| known.release == release) {
-                Some(known) => known.has_database |= has_database,
-                None => records.push(Self { release, has_database }),
-            }
-        }
+    async fn list(api: &Api, selector: &str) -> Vec<Self> {
+        let secrets = api.all::<Secret>().list_large(selector).await.unwrap_or_default();
+        let mut records: Vec<_> = secrets.iter().filter_map(Self::read).collect();
+        records.sort_by_key(|record| record.number);
         records
     }
 
-    /// Says what the record can do.
-    pub(crate) fn risk(&self) -> String {
-        let (name, part) = (&self.release.name, if self.has_database { "database" } else { "application" });
-        format!("Helm keeps its record of the release {name}, so helm uninstall {name} would delete the {part}")
+    fn read(secret: &Manifest) -> Option<Self> {
+        let Content { manifest, hooks } = Content::read(secret).unwrap_or_default();
+        Some(Self {
+            release: HelmRelease::new(secret.label("name")?, secret.namespace.as_deref()?),
+            number: secret.label("version")?.parse().ok()?,
+            status: secret.label("status")?.to_owned(),
+            objects: parse(&manifest),
+            hooks: hooks.iter().flatten().flat_map(|hook| parse(&hook.manifest)).collect(),
+        })
     }
 
-    /// Returns the command that deletes only the record.
-    pub(crate) fn delete_command(&self, commands: &Commands) -> String {
-        let selector = quoted(&format!("owner=helm,name={}", self.release.name));
-        commands.kubectl_in(Some(&self.release.namespace), &format!("delete secret -l {selector}"))
+    /// Whether Helm is at work on it, or was killed meanwhile.
+    pub(crate) fn is_pending(&self) -> bool {
+        self.status.starts_with("pending-") || self.status == "uninstalling"
     }
 }
 
+/// Returns the Helm release that the annotations of an object name.
+pub(crate) fn release_of(object: &Manifest) -> Option<HelmRelease> {
+    let [name, namespace] = ["name", "namespace"].map(|it| object.annotation(&format!("meta.helm.sh/release-{it}")));
+    Some(HelmRelease::new(name?, namespace.or(object.namespace.as_deref())?))
+}
+
 impl Release {
-    /// Returns the records in the release's namespace that have some of its objects. Records that can't be read are left out.
-    pub(crate) async fn helm_records(&self, history: &[Revision]) -> Vec<HelmRecord> {
+    /// Returns the Helm releases of the namespace that could delete objects of this release.
+    pub(crate) async fn left_records(&self, history: &[Revision]) -> Vec<LeftRecord> {
         let Some(first) = history.first() else { return Vec::new() };
         let own = applied_by(history);
         // Records are large. Only an object that was taken over can be in one with an unknown name.
@@ -78,27 +92,70 @@ impl Release {
         } else {
             CURRENT.to_owned()
         };
-        let secrets = self.api.all::<Secret>().list_large(&selector).await.unwrap_or_default();
-        let found = secrets.iter().filter_map(|secret| {
-            let objects = recorded_objects(secret)?;
-            let shared: Vec<_> = own.iter().filter(|it| objects.iter().any(|other| is_same(it, other))).collect();
-            let release = HelmRelease::new(secret.label("name")?, self.namespace());
-            (!shared.is_empty()).then(|| (release, shared.into_iter().any(runs_rqlite)))
-        });
-        HelmRecord::merged(found)
+        let mut records = HelmRecord::list(&self.api, &selector).await;
+        records.sort_by(|one, other| one.release.name.cmp(&other.release.name));
+        let mut found = Vec::new();
+        for records in records.chunk_by(|one, other| one.release == other.release) {
+            found.extend(left_record(&self.api, records, &own).await);
+        }
+        found
     }
 }
 
-/// Helm stores a release as JSON, compressed with gzip and encoded in base64. The Secret encodes that again.
-fn recorded_objects(secret: &Manifest) -> Option<Vec<Manifest>> {
-    #[derive(Deserialize)]
-    struct Record {
-        manifest: String,
+/// `records` are those of one release.
+async fn left_record(api: &Api, records: &[HelmRecord], own: &[Manifest]) -> Option<LeftRecord> {
+    let own_manifest = |object: &Manifest| own.iter().find(|it| is_same(it, object));
+    let recorded = recorded_objects(records);
+    // While Helm installs, it hasn't marked all of its objects yet.
+    if records.iter().any(HelmRecord::is_pending) || recorded.iter().all(|it| own_manifest(it).is_none()) {
+        return None;
     }
-    let packed = STANDARD.decode(secret.data_entry("release")?).ok()?;
-    let mut json = Vec::new();
-    GzDecoder::new(packed.as_slice()).take(MAX_UNPACKED).read_to_end(&mut json).ok()?;
-    let Record { manifest } = serde_json::from_slice(&json).ok()?;
-    // Helm accepts an object twice, and one such mistake mustn't hide the others.
-    Some(manifest.split("\n---").flat_map(|text| parse_text("", text).unwrap_or_default()).collect())
+    let release = records[0].release.clone();
+    let is_helms = |live: &Manifest| {
+        release_of(live).as_ref() == Some(&release) && own_manifest(live).and_then(release_of).is_none()
+    };
+    let (managed, mut taken): (Vec<_>, Vec<_>) = named(api, &recorded).await.ok()?.into_iter().partition(is_helms);
+    taken.retain(|live| own_manifest(live).is_some());
+    (!taken.is_empty()).then_some(LeftRecord { release, taken, managed })
+}
+
+/// Returns each object of some records once.
+pub(crate) fn recorded_objects(records: &[HelmRecord]) -> Vec<Manifest> {
+    let mut objects: Vec<Manifest> = Vec::new();
+    for object in records.iter().flat_map(|record| &record.objects) {
+        if objects.iter().all(|known| !is_same(known, object)) {
+            objects.push(object.clone());
+        }
+    }
+    objects
+}
+
+#[derive(Default, Deserialize)]
+struct Content {
+    #[serde(default)]
+    manifest: String,
+    hooks: Option<Vec<Content>>,
+}
+
+impl Content {
+    /// Helm stores a release as JSON, compressed with gzip and encoded in base64. The Secret encodes that again.
+    fn read(secret: &Manifest) -> Option<Self> {
+        let packed = STANDARD.decode(secret.data_entry("release")?).ok()?;
+        let mut json = Vec::new();
+        GzDecoder::new(packed.as_slice()).take(MAX_UNPACKED).read_to_end(&mut json).ok()?;
+        serde_json::from_slice(&json).ok()
+    }
+}
+
+/// Helm accepts an object twice, and one such mistake mustn't hide the others.
+fn parse(text: &str) -> Vec<Manifest> {
+    text.split_inclusive('\n').collect::<Vec<_>>().split(is_separator).flat_map(parse_lines).collect()
+}
+
+fn is_separator(line: &&str) -> bool {
+    line.trim_end() == "---"
+}
+
+fn parse_lines(lines: &[&str]) -> Vec<Manifest> {
+    parse_text("", &lines.concat()).unwrap_or_default()
 }

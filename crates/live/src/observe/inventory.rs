@@ -5,6 +5,7 @@ use k8s_openapi::api::core::v1::ConfigMap;
 use rqchart::Manifest;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::ownership::{Ownership, Standing};
+use rqchart::internal::parts::has_application_workload;
 use rqchart::internal::plan::inventory::{self, is_claim_of, is_database};
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::kinds::is_cluster_scoped;
@@ -13,8 +14,7 @@ use crate::connect::cluster::Cluster;
 use crate::connect::commands::Commands;
 use crate::connect::gate::{self, Reason};
 use crate::connect::guard::Guard;
-use crate::connect::kubernetes::of_kind;
-use crate::connect::kubernetes::runs_rqlite;
+use crate::connect::kubernetes::{Api, of_kind, runs_rqlite};
 use crate::error::{Result, permitted};
 use crate::observe::owner::Owner;
 use crate::observe::scheduled::is_reader;
@@ -29,7 +29,10 @@ pub(crate) struct Inventory {
     pub(crate) pods: Vec<Manifest>,
     /// The claims of its StatefulSets, also those without a pod.
     pub(crate) claims: Vec<Manifest>,
+    /// The tool that manages its database, or one of the desired objects.
     pub(crate) owner: Option<Owner>,
+    /// The applied objects that a tool manages now, and the PVCs of such StatefulSets. They are among the foreign ones, too.
+    pub(crate) returned: Vec<Manifest>,
     /// Objects with its names or labels that aren't a part of it.
     pub(crate) foreign: Vec<(Manifest, Standing)>,
     /// Objects with its name and instance labels, which a person may have copied.
@@ -45,6 +48,12 @@ impl Inventory {
     /// Returns whether the release has a PVC, or a StatefulSet of rqlite.
     pub(crate) fn has_database(&self) -> bool {
         !self.claims.is_empty() || self.objects.iter().any(runs_rqlite)
+    }
+
+    /// Returns whether another tool runs the application that the release has applied, or a part of it.
+    pub(crate) fn has_lost_application(&self) -> bool {
+        has_application_workload(&self.returned)
+            || !self.returned.is_empty() && !has_application_workload(&self.objects)
     }
 
     pub(crate) fn all(&self) -> Vec<Manifest> {
@@ -91,6 +100,7 @@ impl Inventory {
             pods: Vec::new(),
             claims,
             owner: None,
+            returned: Vec::new(),
             foreign: Vec::new(),
             similar: Vec::new(),
             only_labelled: Vec::new(),
@@ -108,10 +118,22 @@ impl Cluster {
         applied: &[Manifest],
         desired: &[Manifest],
     ) -> Result<Inventory> {
+        self.inventory_with(release, applied, desired, |ownership| ownership).await
+    }
+
+    /// Like [`inventory`](Self::inventory), with a function that adapts the rules.
+    pub(crate) async fn inventory_with(
+        &self,
+        release: &str,
+        applied: &[Manifest],
+        desired: &[Manifest],
+        adapt: fn(Ownership) -> Ownership,
+    ) -> Result<Inventory> {
         let expected = &[applied, desired].concat();
         let stage = self.stage();
         let (named, ownership) =
-            tokio::try_join!(stage.named(expected), Box::pin(stage.identify(release, applied, desired)))?;
+            tokio::try_join!(named(&stage.api, expected), Box::pin(stage.identify(release, applied, desired)))?;
+        let ownership = adapt(ownership);
         let all = [named, stage.all_labelled(expected, &ownership.labels()).await?].concat();
         let (mut objects, mut similar) = candidates(&all, expected, &ownership);
         let is_only_labelled = inventory::only_labelled(&all);
@@ -149,10 +171,23 @@ impl Cluster {
         // Some charts render the annotations of Helm themselves.
         let is_expected = |object: &Manifest| !object.is_prerendered() && expected.iter().any(|it| is_same(it, object));
         let shows_owner = |object: &&Manifest| is_database(object) || is_expected(object);
-        let owner = objects.iter().filter(shows_owner).find_map(Owner::of);
+        let of_tools = || foreign.iter().map(|(live, _)| live).filter(|live| ownership.belongs_to_tool(live));
+        let is_desired = |live: &&Manifest| desired.iter().any(|new| is_same(new, live));
+        let owner = objects.iter().filter(shows_owner).chain(of_tools().filter(is_desired)).find_map(Owner::of);
+        let mut returned: Vec<_> =
+            of_tools().filter(|it| applied.iter().any(|old| is_same(old, it))).cloned().collect();
+        let is_returned_claim =
+            |claim: &&Manifest| of_kind(&returned, "StatefulSet").iter().any(|set| is_claim_of(set, claim));
+        returned.extend(
+            of_kind(ownership.live(), "PersistentVolumeClaim")
+                .into_iter()
+                .filter(is_returned_claim)
+                .cloned()
+                .collect::<Vec<_>>(),
+        );
         let pods = stage.api.pods_of_sets(&objects).await?;
         let closed = objects.iter_mut().filter_map(gate::hide).max();
-        Ok(Inventory { objects, pods, claims, owner, foreign, similar, only_labelled, ownership, closed })
+        Ok(Inventory { objects, pods, claims, owner, returned, foreign, similar, only_labelled, ownership, closed })
     }
 
     /// Sends the requests of an [inventory](Self::inventory) that some manifests predict, all at once. Call this on a stage,
@@ -160,19 +195,11 @@ impl Cluster {
     pub(crate) async fn read_inventory_ahead(&self, release: &str, desired: &[Manifest]) {
         let labels = [release];
         _ = tokio::join!(
-            self.named(desired),
+            named(&self.api, desired),
             Box::pin(self.read_guard_and_neighbours(release, &[], desired)),
             self.all_labelled(desired, &labels),
             self.api.pods_of_sets(desired)
         );
-    }
-
-    async fn named(&self, manifests: &[Manifest]) -> Result<Vec<Manifest>> {
-        let found = try_join_all(manifests.iter().map(|object| async move {
-            let Some(objects) = self.api.like(object).await? else { return Ok(None) };
-            objects.get(&object.name).await
-        }));
-        Ok(found.await?.into_iter().flatten().collect())
     }
 
     async fn all_labelled(&self, manifests: &[Manifest], labels: &[&str]) -> Result<Vec<Manifest>> {
@@ -203,15 +230,33 @@ impl Cluster {
         Ok(jobs)
     }
 
-    /// A kind that the user may not list can't have been applied by that user.
     async fn labelled(&self, api_version: &str, kind: &str, labels: &[&str]) -> Result<Vec<Manifest>> {
-        let Some(objects) = self.api.kind(api_version, kind).await? else { return Ok(Vec::new()) };
         let mut found = Vec::new();
         for label in labels {
-            found.extend(permitted(objects.list(&inventory::selector(label)).await)?.into_iter().flatten());
+            found.extend(self.list_if_permitted(api_version, kind, &inventory::selector(label)).await?);
         }
         Ok(found)
     }
+
+    /// A kind that the user may not list can't have been applied by that user.
+    pub(super) async fn list_if_permitted(
+        &self,
+        api_version: &str,
+        kind: &str,
+        selector: &str,
+    ) -> Result<Vec<Manifest>> {
+        let Some(objects) = self.api.kind(api_version, kind).await? else { return Ok(Vec::new()) };
+        Ok(permitted(objects.list(selector).await)?.unwrap_or_default())
+    }
+}
+
+/// Returns the live objects of some manifests.
+pub(crate) async fn named(api: &Api, manifests: &[Manifest]) -> Result<Vec<Manifest>> {
+    let found = try_join_all(manifests.iter().map(|object| async move {
+        let Some(objects) = api.like(object).await? else { return Ok(None) };
+        objects.get(&object.name).await
+    }));
+    Ok(found.await?.into_iter().flatten().collect())
 }
 
 /// Returns the objects that may have been applied for the release, each once, and the [similar](Inventory::similar) ones.

@@ -41,7 +41,11 @@ pub struct ReleaseSummary {
     pub managed_by: Option<String>,
     /// The name and the version of the chart in its newest revision that wasn't reverted: `shop-1.2.0`.
     pub chart: Option<String>,
-    /// Whether that chart isn't the built-in one.
+    /// See [`Revision::application_chart`].
+    pub application_chart: Option<String>,
+    /// See [`Revision::application_version`].
+    pub app_version: Option<String>,
+    /// Whether `chart` isn't the built-in one.
     #[serde(skip)]
     pub has_own_chart: bool,
 }
@@ -70,6 +74,8 @@ impl Cluster {
             let applied = revision.clone().filter(is_applied).or_else(|| readable(&own).into_iter().rfind(is_applied));
             ReleaseSummary {
                 chart: applied.as_ref().and_then(Revision::chart_label),
+                application_chart: applied.as_ref().and_then(Revision::application_chart),
+                app_version: applied.as_ref().and_then(Revision::application_version),
                 has_own_chart: applied.is_some_and(|it| it.has_own_chart()),
                 name: name.to_owned(),
                 namespace: namespace.to_owned(),

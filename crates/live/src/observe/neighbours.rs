@@ -88,7 +88,7 @@ impl Neighbours {
             revisions.entry((secret.namespace.as_deref(), secret.label(LABEL))).or_default().push(secret);
         }
         let own = (Some(namespace), Some(release));
-        for (namespace, objects) in revisions.get(&own).into_iter().flatten().filter_map(|it| revision::original(it)) {
+        for (namespace, objects) in revisions.get(&own).map_or_default(|secrets| revision::originals(secrets)) {
             guard.ownership.add_original(&namespace, objects);
         }
         // The revisions of a release that kubectl has deleted stay, but it needs its objects no more.

@@ -1,8 +1,10 @@
 //! The revisions of a release, each in a Secret. docs/apply.md has the format.
 
 pub(crate) mod application;
+pub(crate) mod application_chart;
 pub(crate) mod chart;
 mod copied;
+mod inherited;
 mod journal;
 mod kind;
 mod migration;
@@ -11,13 +13,14 @@ mod stored;
 pub(crate) mod versions;
 pub(crate) mod way_back;
 
+use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::Hook;
-use rqchart::internal::views::ObjectExt as _;
+use rqchart::internal::views::{ObjectExt as _, ObjectView};
 use rqchart_core::settings::DnsLabel;
 use serde::Serialize;
 use serde_json::Value;
@@ -29,10 +32,11 @@ use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use application::{ApplicationRecord, applied_application};
 pub(crate) use chart::{OwnChart, RevisionChart};
+pub(crate) use inherited::{Inherited, began_with_install, recent_failures};
 pub(crate) use journal::{DeletionProgress, FirstBackup, Journal, LeftOut, Task};
 pub(crate) use kind::{Repair, Revert, RunKind, RunPhase};
 pub(crate) use rqchart::internal::ownership::REVISION_OF as LABEL;
-pub(crate) use secret::secret_name;
+pub(crate) use secret::{is_part, secret_name};
 use way_back::WayBack;
 
 pub(crate) const PRE_DELETE: &str = "pre-delete";
@@ -70,6 +74,7 @@ pub struct Revision {
     /// It is set while the release is being deleted.
     pub(crate) deletion: Option<DeletionProgress>,
     pub(crate) chart: RevisionChart,
+    pub(crate) inherited: Option<Inherited>,
     /// The work that is left, unless it has succeeded.
     pub(crate) journal: Option<Journal>,
     /// The namespace that it was made in, if its Secret was copied from there: see [`copied`].
@@ -187,7 +192,8 @@ impl Revision {
 
     pub(crate) fn has_finished_database(&self) -> bool {
         let is_past = |journal: &Journal| journal.phase().is_application() || journal.kind.reverts_only_application();
-        self.status == RevisionStatus::Succeeded || self.journal.as_ref().is_some_and(is_past)
+        let has_succeeded = self.status == RevisionStatus::Succeeded && !self.is_inherited();
+        has_succeeded || self.journal.as_ref().is_some_and(is_past)
     }
 
     /// Whether it is unfinished, and its remaining steps still lead to its manifests.
@@ -205,7 +211,7 @@ impl Revision {
         let hooks = self.hooks();
         if let Some(index) = self.application.open_hook() {
             let record = &self.application.hooks[index];
-            let manifest = hooks.into_iter().find(|hook| hook.is_named_by(&record.hook) && Hook(hook).runs())?;
+            let manifest = record.find(&hooks).filter(|hook| Hook(hook).runs())?.clone();
             let event = record.event.name();
             return Some(OpenHook { manifest, event, run_id: self.hook_run_id(event) });
         }
@@ -246,8 +252,7 @@ pub(crate) fn last_open_hook(history: &[Revision]) -> Option<(u32, Manifest)> {
 
 /// Returns the revision that a rollback has yet to reach.
 pub(crate) fn rollback_target(history: &[Revision]) -> Option<u32> {
-    let mut failures = history.iter().rev().take_while(|revision| revision.status != RevisionStatus::Succeeded);
-    failures.find_map(Revision::rollback_to)
+    recent_failures(history).find_map(Revision::rollback_to)
 }
 
 /// Returns the objects that the last success and the runs after it have applied. Some of them have no label.
@@ -275,9 +280,10 @@ impl History {
     /// Reads the Secrets of one release. All revisions are read here, because the migration of one can need those before it.
     fn read<'a>(secrets: impl IntoIterator<Item = &'a Manifest>, adapt: fn(Revision, &Manifest) -> Revision) -> Self {
         let mut history = Self { revisions: Vec::new(), unreadable: Vec::new() };
+        let (parts, secrets): (Vec<_>, Vec<_>) = secrets.into_iter().partition(|it| secret::is_part(it));
         let mut unpacked = Vec::new();
         for secret in secrets {
-            match secret::read(secret) {
+            match secret::read(secret, &parts) {
                 Ok(stored) => unpacked.push((stored, secret)),
                 Err(error) => history.unreadable.push((secret::number(secret), error)),
             }
@@ -287,6 +293,8 @@ impl History {
             let revision = migration::migrate(stored, &history.revisions);
             history.revisions.push(adapt(revision, secret));
         }
+        // The run that has stored it was interrupted before it changed anything.
+        history.revisions.pop_if(|last| last.is_inherited());
         history
     }
 
@@ -318,16 +326,29 @@ pub(crate) fn readable(secrets: &[&Manifest]) -> Vec<Revision> {
     History::read(secrets.iter().copied(), copied::relocate).revisions
 }
 
-/// Returns the namespace that a revision's Secret was copied from, and the objects that it names.
-pub(crate) fn original(secret: &Manifest) -> Option<(String, Vec<Manifest>)> {
-    let revision = History::read([secret], |revision, _| revision).revisions.pop()?;
-    Some((copied::origin(&revision, secret)?, revision.objects()))
+/// Returns for each copied revision among the Secrets of one release the namespace of its original, and the objects that it names.
+pub(crate) fn originals(secrets: &[&Manifest]) -> Vec<(String, Vec<Manifest>)> {
+    let with_origin =
+        |revision, secret: &Manifest| Revision { copied_from: copied::origin(&revision, secret), ..revision };
+    let revisions = History::read(secrets.iter().copied(), with_origin).revisions;
+    revisions.iter().filter_map(|it| Some((it.copied_from.clone()?, it.objects()))).collect()
 }
 
 pub(crate) async fn save(api: &Api, release: &str, revision: &Revision) -> Result<()> {
-    let secret = secret::write(release, revision)?;
+    let secret::Packed { secret, parts } = secret::write(release, revision)?;
+    // The parts come first, so that a revision is always whole.
+    try_join_all(parts.iter().map(|part| save_part(api, part))).await?;
     let saved = Guard::without_sets(api, release, &[]).apply(&api.all::<Secret>(), MANAGER, &secret).await?;
     api.remember(&saved.object);
+    Ok(())
+}
+
+/// The name of a part has its checksum, so one that exists needn't be sent again.
+async fn save_part(api: &Api, part: &Value) -> Result<()> {
+    let secrets = api.without_stage().all::<Secret>();
+    if !secrets.exists(ObjectView(part).name()).await? {
+        api.remember(&secrets.create(part).await?);
+    }
     Ok(())
 }
 
@@ -375,7 +396,7 @@ impl Cluster {
 
     /// Fails if a revision couldn't be stored, with the room that its journal needs later.
     pub(crate) async fn try_revision(&self, release: &str, revision: &Revision, has_namespace: bool) -> Result<()> {
-        let secret = secret::write_within(release, revision, secret::MAX_AT_START)?;
+        let secret = secret::write_with_room(release, revision)?.secret;
         if has_namespace {
             self.api.all::<Secret>().dry_run().apply(MANAGER, &secret_name(release, revision.number), &secret).await?;
         }
@@ -387,10 +408,11 @@ impl Cluster {
         let names: Vec<_> =
             surplus(&stage.history(release).await?).into_iter().map(|number| secret_name(release, number)).collect();
         let guard = Guard::without_sets(&self.api, release, &[]);
-        for secret in stage.revision_secrets(release).await? {
-            if names.contains(&secret.name) {
-                guard.own_listed::<Secret>(secret)?.delete(DeleteParams::background()).await?;
-            }
+        let (surplus, kept): (Vec<_>, Vec<_>) =
+            stage.revision_secrets(release).await?.into_iter().partition(|secret| names.contains(&secret.name));
+        let unused_parts = secret::unused_parts(&kept).cloned();
+        for secret in surplus.into_iter().chain(unused_parts).collect::<Vec<_>>() {
+            guard.own_listed::<Secret>(secret)?.delete(DeleteParams::background()).await?;
         }
         Ok(())
     }
@@ -434,6 +456,7 @@ pub(crate) fn examples(statuses: &[RevisionStatus]) -> Vec<Revision> {
         inert_hooks: Vec::new(),
         deletion: None,
         chart: RevisionChart::BuiltInOrUnknown,
+        inherited: None,
         journal: None,
         copied_from: None,
     };

@@ -11,7 +11,7 @@ use crate::error::Result;
 use crate::observe::certificates::PodTls;
 use crate::observe::client_load::ClientLoad;
 use crate::observe::gather::{Depth, LiveObservation};
-use crate::observe::helm_records::HelmRecord;
+use crate::observe::helm_records::LeftRecord;
 use crate::observe::observation::{BackupFault, Backups};
 use crate::observe::old_upload::{Hold, OldUpload};
 use crate::observe::release_objects::{ForeignAddress, ReleaseObjects, stub};
@@ -41,7 +41,7 @@ pub(crate) struct StatusFacts {
     pub(crate) hazards: Vec<Hazard>,
     pub(crate) workloads: Workloads,
     pub(crate) foreign_address: Option<ForeignAddress>,
-    pub(crate) helm_records: Vec<HelmRecord>,
+    pub(crate) helm_records: Vec<LeftRecord>,
 }
 
 impl Release {
@@ -81,7 +81,7 @@ impl Release {
             Box::pin(objects.foreign_address(&self.api)),
             Box::pin(self.workloads(own_history)),
             schema::hazards(&current),
-            Box::pin(self.helm_records(own_history))
+            Box::pin(self.left_records(own_history))
         );
         if closed.iter().any(|service| Reason::of(service) == Some(Reason::AwaitingData)) {
             current.seen.awaited_backup = history.last().and_then(Revision::awaited_backup).map(str::to_owned);

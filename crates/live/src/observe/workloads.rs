@@ -136,10 +136,9 @@ fn named_by(history: &[Revision]) -> Vec<Manifest> {
     found.extend(last_open_hook(history).map(|(_, hook)| hook));
     // A hook that has failed in an earlier or a reverted revision says nothing about the release now.
     if let Some(last) = history.last().filter(|last| last.status != RevisionStatus::Reverted) {
-        let has_failed = |hook: &Manifest| {
-            last.application.hooks.iter().any(|it| it.state == HookState::Failed && hook.is_named_by(&it.hook))
-        };
-        found.extend(last.hooks().into_iter().filter(has_failed));
+        let hooks = last.hooks();
+        let failed = last.application.hooks.iter().filter(|it| it.state == HookState::Failed);
+        found.extend(failed.filter_map(|record| record.find(&hooks)).cloned());
     }
     found
 }

@@ -58,7 +58,7 @@ pub(super) fn name_template(finding: &mut Finding, template: Option<&str>) {
 }
 
 /// Gives an object the release's label, and its namespace if it has none.
-fn for_release(manifest: &Manifest, target: &Target) -> Manifest {
+pub(super) fn for_release(manifest: &Manifest, target: &Target) -> Manifest {
     let mut object = manifest.object.clone();
     let labels = &mut object["metadata"]["labels"];
     if labels.is_null() {

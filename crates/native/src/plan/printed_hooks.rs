@@ -11,6 +11,7 @@ use crate::Manifest;
 use crate::objects::ManifestExt as _;
 use crate::objects::hook::Hook;
 use crate::objects::views::ObjectExt as _;
+use crate::releases::parts::has_application_workload;
 use crate::releases::running::is_database;
 
 const NOT_WITH_KUBECTL: &str =
@@ -30,9 +31,10 @@ pub(super) fn plan(change: ApplicationChange<'_>, old_hooks: &[Manifest], planne
         // A cluster lacks the hooks that a policy has deleted, and those whose event hasn't come.
         hook_changes.retain(|it| it.change != Fate::Added);
     }
-    let is_install = !old.iter().any(is_database);
+    let is_install = is_install(change, old_hooks, is_helm);
     // Helm runs the hooks at each upgrade.
     let is_due = is_install
+        || !old.iter().any(is_database)
         || !hook_changes.is_empty()
         || is_helm && !plan.objects.is_empty()
         || change.changes_application(&plan.objects);
@@ -62,6 +64,20 @@ pub(super) fn plan(change: ApplicationChange<'_>, old_hooks: &[Manifest], planne
     }
     plan.objects.append(&mut hook_changes);
     plan
+}
+
+/// Whether a change is the install of the application. For Helm, only a new release is one.
+fn is_install(
+    ApplicationChange { old, new, .. }: ApplicationChange<'_>,
+    old_hooks: &[Manifest],
+    is_helm: bool,
+) -> bool {
+    if has_application_workload(old) {
+        return false;
+    }
+    let has_installed =
+        ["pre-install", "post-install"].iter().any(|event| !Hook::of_event(old_hooks, event).is_empty());
+    !old.iter().any(is_database) || !is_helm && !has_installed && has_application_workload(new)
 }
 
 fn without_hooks(Sources { old, new }: Sources) -> Sources {

@@ -37,7 +37,7 @@ pub fn has_regenerated_value(old: &Manifest, new: &Manifest) -> bool {
 }
 
 /// Returns objects of a cluster without its metadata, its pods and claims, and the marks of deployment tools.
-pub(crate) fn without_server(objects: &[Manifest]) -> Vec<Manifest> {
+pub fn without_server(objects: &[Manifest]) -> Vec<Manifest> {
     let mut objects = normalize::normalize_new(objects, release_namespace(objects));
     for metadata in objects.iter_mut().filter_map(|it| it.object.get_mut("metadata")?.as_object_mut()) {
         for map in metadata.values_mut().filter_map(serde_json::Value::as_object_mut) {

@@ -28,6 +28,11 @@ impl<'a> Parts<'a> {
     }
 }
 
+/// Returns whether the application among some objects has a workload. Hooks don't count.
+pub fn has_application_workload(objects: &[Manifest]) -> bool {
+    Roles::read(objects).find(ObjectRole::Workload).is_some()
+}
+
 /// Removes the hooks from some objects, and returns them.
 pub fn take_hooks(objects: &mut Vec<Manifest>) -> Vec<Manifest> {
     if !objects.iter().any(has_hook_annotation) {

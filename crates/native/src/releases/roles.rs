@@ -13,7 +13,7 @@ pub use rqchart_core::internal::ObjectRole;
 
 use super::scope::Scope;
 use crate::Manifest;
-use crate::objects::views::ObjectExt as _;
+use crate::objects::views::{ObjectExt as _, items};
 use crate::objects::{Identity, hook, release_namespace, with_object};
 use built_in::Databases;
 pub(crate) use names::RenderedNames;
@@ -45,7 +45,8 @@ impl<'a> Roles<'a> {
         let role_of_added = |object: &'a Manifest| {
             // Other objects need these first, and deleting one deletes all of its objects.
             let holds_objects = matches!(object.known_kind(), "Namespace" | "CustomResourceDefinition");
-            if !is_workload(object) && (databases.use_object(object) || scope.reaches_nodes(&in_namespace(object))) {
+            let can_be_dependency = !is_workload(object) && !is_served_by(object, objects);
+            if can_be_dependency && (databases.use_object(object) || scope.reaches_nodes(&in_namespace(object))) {
                 ObjectRole::Dependency
             } else if has_hook_annotation(object) && !holds_objects {
                 ObjectRole::Hook
@@ -86,6 +87,22 @@ impl<'a> Roles<'a> {
 /// Whether an object asks to be a hook. One that the database needs isn't one.
 pub fn has_hook_annotation(object: &Manifest) -> bool {
     object.annotation(hook::EVENTS).is_some()
+}
+
+/// Whether an object makes the API server call a Service among some objects, as an admission webhook does.
+pub(crate) fn is_served_by(object: &Manifest, objects: &[Manifest]) -> bool {
+    let called: Vec<_> = match object.known_kind() {
+        "MutatingWebhookConfiguration" | "ValidatingWebhookConfiguration" => {
+            items(&object.object["webhooks"]).map(|webhook| &webhook["clientConfig"]["service"]).collect()
+        }
+        "APIService" => vec![&object.spec()["service"]],
+        _ => return false,
+    };
+    let is_called = |service: &Manifest| {
+        let is_near = |namespace: &str| called.iter().any(|it| it["namespace"] == namespace);
+        called.iter().any(|it| it["name"] == service.name) && service.namespace.as_deref().is_none_or(is_near)
+    };
+    objects.iter().any(|it| it.is_kind("Service") && is_called(it))
 }
 
 /// Whether an object is a pod or creates pods, also as a custom resource such as a Rollout.

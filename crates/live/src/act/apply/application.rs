@@ -120,8 +120,8 @@ impl Run<'_> {
 
     pub(super) async fn run_hook(&mut self, event: &str, hook: &ObjectRef) -> Result<()> {
         let manifests = self.revision.hooks();
-        let found =
-            self.revision.application.position(event, hook).zip(manifests.iter().find(|it| it.is_named_by(hook)));
+        let record = &self.revision.application;
+        let found = record.position(event, hook).and_then(|index| Some((index, record.hooks[index].find(&manifests)?)));
         let (index, manifest) = found.ok_or_else(|| Error::refused(format!("the revision lacks the hook {hook}")))?;
         let state = if self.options.no_hooks {
             Box::pin(self.cluster.end_hook(self.release, &mut self.revision, Patience::UntilEnded)).await?;

@@ -1,5 +1,6 @@
 //! Gathers the facts about a release that [`decide`](crate::judge::change::decide) needs. Changes nothing.
 
+use std::convert::identity;
 use std::time::Duration;
 
 use futures_util::future::try_join_all;
@@ -8,6 +9,7 @@ use k8s_openapi::api::storage::v1::StorageClass;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::internal::generated_secrets;
+use rqchart::internal::ownership::Ownership;
 use rqchart::internal::parts::Hook;
 use rqchart::internal::plan::inventory::{needs_classes, needs_volumes};
 use rqchart::internal::plan::scripts_of;
@@ -21,11 +23,11 @@ use crate::judge::change::facts::{Data, Facts, SecretFacts, Start};
 use crate::judge::change::{ApplyOptions, Desired, backups, others, reinstall};
 use crate::observe::gather::Depth;
 use crate::observe::gather::objects::was_made_for;
-use crate::observe::helm_records::HelmRecord;
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::release_objects::{UsersFile, foreign_address, requirements_of, stub, users_secret};
-use crate::observe::revision::{Revision, applied_by, last_working_database};
+use crate::observe::revision::{Revision, applied_by, began_with_install, last_working_database};
 use crate::observe::start_files::OutdatedFile;
+use crate::observe::take_over::TakeOver;
 
 /// How long an election may take, or a failing container until it answers or exits.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -57,19 +59,16 @@ impl Cluster {
         history: Vec<Revision>,
     ) -> Result<Facts> {
         let (release, applied, mut warnings) = (desired.release.as_str(), applied_by(&history), Vec::new());
-        let (mut found, version) = (self.inventory(release, &applied, &desired.objects).await?, self.version().await?);
+        let adapt = if options.take_over { Ownership::with_take_over } else { identity };
+        let mut found = self.inventory_with(release, &applied, &desired.objects, adapt).await?;
+        let version = self.version().await?;
+        let mut take_over = TakeOver::default();
+        if options.take_over {
+            take_over = Box::pin(self.read_take_over(&found, &desired.objects)).await?;
+            takeover::forget_owner(&mut found, &take_over, &applied);
+        }
         let planned = others::leave_alone(&mut found, desired, &applied, &mut warnings);
         warnings.extend(found.explain_only_labelled(&self.commands(release)));
-        if let Some(owner) = found.owner.as_ref().filter(|_| options.take_over) {
-            warnings.push(format!(
-                "this removes the marks of {owner}. If it still knows the release, it can change or delete it"
-            ));
-            warnings.extend(HelmRecord::from_marks(&found.objects).iter().map(|record| {
-                let command = record.delete_command(&self.commands(release));
-                format!("{}. After this change, delete only that record: {command}", record.risk())
-            }));
-            takeover::forget_owner(&mut found, &planned);
-        }
         let storage = self.read_storage(release, &found, &planned, &mut warnings).await?;
         let (mut kept, mut start, mut data, mut outdated_files, mut secrets, mut hook_objects) = Default::default();
         if found.owner.is_none() {
@@ -98,6 +97,7 @@ impl Cluster {
             version,
             history,
             found,
+            take_over,
             planned,
             kept,
             storage,
@@ -172,8 +172,7 @@ impl Cluster {
             return Ok(None);
         }
         // A pod also finds no data in a folder that it may not read.
-        let is_first = history.first().is_some_and(|first| first.is_install)
-            && last_working_database(history).is_none()
+        let is_first = began_with_install(history) && last_working_database(history).is_none()
             || found.claims.iter().all(|claim| found.pods.iter().any(|pod| was_made_for(claim, pod)));
         let attempt = || async { reinstall::explain_start(&release.observe_at(Depth::Causes).await?.seen, is_first) };
         Ok(answered(self.options.retry_for(PATIENCE, attempt).await)?.unwrap_or_default())

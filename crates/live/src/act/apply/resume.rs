@@ -17,16 +17,17 @@ impl Cluster {
     pub(crate) async fn unfinished(&self, desired: &Desired) -> Result<Option<Unfinished>> {
         let history = self.own_history(&desired.release).await?;
         let Some((unfinished, last)) = Unfinished::find(&history, desired).zip(history.last()) else { return Ok(None) };
+        let objects = last.objects();
+        let mut found = Box::pin(self.inventory(&desired.release, &objects, &[])).await?;
+        // No step of the application may run if another tool has it now.
+        let has_returned = !found.returned.is_empty() && !last.journal.as_ref().is_some_and(|it| it.takes_over);
+        if !last.is_at_application() {
+            return Ok(Some(Unfinished { is_desired: unfinished.is_desired && !has_returned, ..unfinished }));
+        }
         // A hook may hang because the database is damaged. A new run repairs that, and then continues this one.
-        let needs_repair = last.is_at_application() && Box::pin(self.database_differs(&desired.release, last)).await?;
-        Ok((!needs_repair).then_some(unfinished))
-    }
-
-    async fn database_differs(&self, release: &str, revision: &Revision) -> Result<bool> {
-        let objects = revision.objects();
-        let mut found = self.inventory(release, &objects, &[]).await?;
         self.hide_fields_of_others(&mut found.objects, &objects, self.version().await?).await?;
-        Ok(resume::database_differs(&found.objects, revision))
+        let needs_new_run = has_returned || resume::database_differs(&found.objects, last);
+        Ok((!needs_new_run).then_some(unfinished))
     }
 
     /// Runs the remaining steps of an interrupted run, with the manifests that its revision has stored. If the release waits for a scheduled
@@ -46,7 +47,8 @@ impl Cluster {
             let mut revision =
                 revision.ok_or_else(|| Error::conflict("another run has finished it meanwhile. Try again"))?;
             let found = self.inventory(release, &revision.objects(), &[]).await?;
-            if let Some(owner) = &found.owner {
+            let takes_over = revision.journal.as_ref().is_some_and(|journal| journal.takes_over);
+            if let Some(owner) = found.owner.as_ref().filter(|_| !takes_over) {
                 return Err(Error::refused(format!("{owner} manages this release now, so nothing was changed")));
             }
             let needs_data =

@@ -13,6 +13,7 @@ use crate::error::{Error, Result};
 use crate::judge::change::application::failure::Fallback;
 use crate::judge::change::revert::{self, RevertFacts, RevertPlan, members_end};
 use crate::judge::change::{keep_sizes, revision_after_revert};
+use crate::observe::inventory::is_same;
 use crate::observe::revision::{Revert, Revision, RevisionStatus, last_success};
 
 impl Run<'_> {
@@ -72,6 +73,7 @@ impl Run<'_> {
             self.remove_unjoined_pods(set).await?;
         }
         let mut found = self.cluster.inventory(self.release, &self.all_manifests(), &objects).await?;
+        objects.retain(|object| found.returned.iter().all(|it| !is_same(it, object)));
         for kept in keep_sizes(&mut objects, &found.objects) {
             self.cluster.options.warn(&kept.to_string());
         }

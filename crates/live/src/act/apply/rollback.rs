@@ -8,6 +8,8 @@ use crate::connect::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::judge::change::Desired;
 use crate::judge::change::resume::database_differs;
+use crate::observe::inventory::{is_same, named};
+use crate::observe::owner::Owner;
 use crate::observe::revision::way_back::WayBack;
 use crate::observe::revision::{
     Revision, applied_by, applied_revisions, last_success, last_working_database, rollback_target,
@@ -33,7 +35,11 @@ impl Cluster {
     /// ```
     pub async fn earlier_state(&self, release: &str, number: Option<u32>) -> Result<Desired> {
         let history = self.own_history(release).await?;
-        let desired = self.stored_state(release, &history, number)?;
+        // Going back to a time without a database would delete it.
+        if let Some(target) = choose(&history, number).filter(|revision| revision.lacks_database()) {
+            return Box::pin(self.earlier_application(release, Some(target.number))).await;
+        }
+        let desired = self.stored_state(release, &history, number).await?;
         let undoes_application = desired.undoes_application(&history);
         if !undoes_application && !desired.undoes_failed_database(&history) {
             return Ok(desired);
@@ -56,12 +62,12 @@ impl Cluster {
     pub async fn earlier_application(&self, release: &str, number: Option<u32>) -> Result<Desired> {
         let history = self.own_history(release).await?;
         let number = number.or_else(|| WayBack::read(&history).target().map(|target| target.number));
-        let desired = self.stored_state(release, &history, number)?;
+        let desired = self.stored_state(release, &history, number).await?;
         let found = self.inventory(release, &applied_by(&history), &desired.objects).await?;
         let mut live = found.objects.clone();
         let newest = applied_revisions(&history).next_back().map_or_default(Revision::objects);
         self.hide_fields_of_others(&mut live, &newest, self.version().await?).await?;
-        let is_applied = |it: &&Revision| it.will_resume() || !database_differs(&live, it);
+        let is_applied = |it: &&Revision| !it.lacks_database() && (it.will_resume() || !database_differs(&live, it));
         let database =
             applied_revisions(&history).rfind(is_applied).or(last_working_database(&history)).or(history.last());
         let desired = database.into_iter().fold(desired, Desired::with_database_of);
@@ -70,7 +76,7 @@ impl Cluster {
         Ok(desired.with_sizes_of(&application))
     }
 
-    fn stored_state(&self, release: &str, history: &[Revision], number: Option<u32>) -> Result<Desired> {
+    async fn stored_state(&self, release: &str, history: &[Revision], number: Option<u32>) -> Result<Desired> {
         let Some(revision) = choose(history, number) else {
             let wanted =
                 number.map_or_else(|| "earlier revision that has succeeded".to_owned(), |it| format!("revision {it}"));
@@ -91,7 +97,13 @@ impl Cluster {
                  This applies its values here: {get} >old.yaml && {apply}"
             )));
         }
-        Ok(Desired::for_rollback(release, revision))
+        let mut desired = Desired::for_rollback(release, revision);
+        let left = revision.left_objects();
+        let live = named(&self.api, &left).await?;
+        // Those that exist belong to the other tool, unless an earlier rollback has created them.
+        let is_needed = |object: &Manifest| live.iter().all(|it| !is_same(it, object) || Owner::of(it).is_none());
+        desired.objects.extend(left.into_iter().filter(is_needed));
+        Ok(desired)
     }
 }
 

@@ -68,6 +68,7 @@ impl<'a> Run<'a> {
         let patience = if self.journal.kind.is_repair() { Patience::None } else { Patience::UntilEnded };
         let ended = self.cluster.end_hooks(self.release, &mut self.earlier, patience).await;
         ended.map_err(|error| error.and("Nothing was changed").with_state(ReleaseState::Unchanged))?;
+        Box::pin(self.take_over()).await?;
         self.finish_database().await?;
         Box::pin(self.finish_application()).await
     }
@@ -76,6 +77,7 @@ impl<'a> Run<'a> {
     pub(super) async fn resume(&mut self) -> Result<()> {
         self.is_stored = true;
         self.is_resumed = true;
+        Box::pin(self.take_over()).await?;
         self.close_services_again().await?;
         if let Err(error) = self.check_backup_is_current().await {
             return Err(self.end_after(error, RevisionStatus::Failed, "The remaining steps weren't run").await);
@@ -267,7 +269,8 @@ impl<'a> Run<'a> {
         let journal = (self.revision.status != RevisionStatus::Succeeded).then(|| self.journal.clone());
         self.cluster.save_revision(self.release, &Revision { journal, ..self.revision.clone() }).await?;
         self.is_stored = true;
-        if let Some(replaced) = self.earlier.last_mut().filter(|last| last.status == RevisionStatus::Unfinished) {
+        let last_run = self.earlier.iter_mut().rfind(|revision| !revision.is_inherited());
+        if let Some(replaced) = last_run.filter(|last| last.status == RevisionStatus::Unfinished) {
             replaced.status = RevisionStatus::Failed;
             replaced.failure =
                 Some(format!("it was interrupted, and revision {} has replaced it", self.revision.number));

@@ -1,24 +1,55 @@
-//! Takes objects over from `kubectl apply`, and from a tool that has left its marks behind.
+//! Takes objects over from `kubectl apply`, and from Helm, Argo CD or Flux.
 
+use futures_util::future::try_join_all;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
+use rqchart::internal::ownership::{OWNER, Ownership};
+use rqchart::internal::plan::inventory::is_claim_of;
 use rqchart::internal::plan::{TOOL_MARKS, is_of_owner};
 use rqchart::internal::views::{ObjectExt as _, ObjectView, entries};
 use serde_json::{Value, json};
 
+use super::run::Run;
 use crate::connect::guard::Guard;
-use crate::connect::kubernetes::{MANAGER, Objects};
+use crate::connect::kubernetes::{MANAGER, Objects, ordinal, runs_rqlite};
 use crate::error::Result;
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::owner::Owner;
+use crate::observe::take_over::TakeOver;
 
 /// The field managers of `kubectl apply`, client-side and server-side.
 const KUBECTL: [&str; 3] = ["kubectl-client-side-apply", "kubectl-last-applied", "kubectl"];
 
+impl Run<'_> {
+    /// Takes the objects of the run from Helm, Argo CD or Flux. Its revision is stored first, so an interruption loses no way back.
+    pub(super) async fn take_over(&mut self) -> Result<()> {
+        if !self.journal.takes_over {
+            return Ok(());
+        }
+        self.save_revision().await?;
+        let guard = Guard::with(&self.cluster.api, self.guard().await?.ownership.with_take_over());
+        let mut objects = self.objects();
+        let removed: Vec<_> =
+            self.journal.previous().into_iter().filter(|old| objects.iter().all(|it| !is_same(it, old))).collect();
+        objects.extend(removed);
+        // The marks of the database show which other objects have the same owner, so they go last.
+        let (sets, others): (Vec<_>, Vec<_>) = objects.into_iter().partition(runs_rqlite);
+        for group in [others, sets] {
+            let take_one = async |object: &Manifest| match self.cluster.api.like(object).await? {
+                Some(kind) => take(&guard, &kind, &object.name).await,
+                None => Ok(()),
+            };
+            let work: Vec<_> = group.iter().map(|object| self.cluster.options.retry(|| take_one(object))).collect();
+            try_join_all(work).await?;
+        }
+        self.journal.takes_over = false;
+        Ok(())
+    }
+}
+
 /// Takes an object over, if it exists and isn't ours yet.
 pub(super) async fn take(guard: &Guard, objects: &Objects, name: &str) -> Result<()> {
     match guard.adopt(objects, name).await?.filter(|it| is_needed(&it.object)) {
-        Some(live) => live.patch(&patch(&live.object.object)).await,
+        Some(live) => live.patch(&patch_for(&guard.ownership, &live.object)).await,
         None => Ok(()),
     }
 }
@@ -27,24 +58,38 @@ pub(super) fn is_needed(live: &Manifest) -> bool {
     has_other_appliers(live) || Owner::of(live).is_some()
 }
 
-/// Makes an inventory look as it will after a takeover. The owner's objects other than the database are left out.
-pub(super) fn forget_owner(found: &mut Inventory, desired: &[Manifest]) {
+/// Makes an inventory look as it will after a take-over. `applied` are the manifests of earlier revisions.
+pub(super) fn forget_owner(found: &mut Inventory, take_over: &TakeOver, applied: &[Manifest]) {
     found.owner = None;
-    found
-        .objects
-        .retain(|live| live.is_from_chart() || live.has_rqlite_label() || desired.iter().any(|new| is_same(new, live)));
-    for live in &mut found.objects {
-        let mut patch = patch(&live.object);
-        // Until the takeover, a dry run keeps these fields, as it keeps those of kubectl.
-        let entries = &mut patch["metadata"]["managedFields"];
-        entries.as_array_mut().and_then(|all| all.last_mut()).expect("it has ours")["manager"] = json!("kubectl");
-        live.object["metadata"]["managedFields"] = entries.take();
-        for field in ["/metadata/labels", "/metadata/annotations"] {
-            if let Some(Value::Object(map)) = live.object.pointer_mut(field) {
-                map.retain(|key, _| !TOOL_MARKS.contains(&key.as_str()));
-            }
+    let is_left = |live: &mut Manifest| take_over.left.iter().any(|it| is_same(it, live));
+    for left in found.objects.extract_if(.., is_left).collect::<Vec<_>>() {
+        found.claims.retain(|claim| !is_claim_of(&left, claim));
+        found.pods.retain(|pod| !left.is_kind("StatefulSet") || ordinal(&left.name, &pod.name).is_none());
+        found.returned.extend(applied.iter().any(|old| is_same(old, &left)).then_some(left));
+    }
+    for live in found.objects.iter_mut().filter(|live| take_over.taken.iter().any(|it| is_same(it, live))) {
+        let mut changes = patch_for(&found.ownership, live)["metadata"].take();
+        // Until the take-over, a dry run keeps these fields, as it keeps those of kubectl.
+        let managers = &mut changes["managedFields"];
+        managers.as_array_mut().and_then(|all| all.last_mut()).expect("it has ours")["manager"] = json!("kubectl");
+        let metadata = &mut live.object["metadata"];
+        metadata["managedFields"] = managers.take();
+        for field in ["labels", "annotations"] {
+            let mut map = entries(&metadata[field]).clone();
+            map.extend(entries(&changes[field]).clone());
+            map.retain(|_, value| !value.is_null());
+            metadata[field] = map.into();
         }
     }
+}
+
+/// Like [`patch`]. An object of the application also gets the release's mark, because it may have no labels.
+fn patch_for(ownership: &Ownership, live: &Manifest) -> Value {
+    let mut patch = patch(&live.object);
+    if ownership.takes(live) {
+        patch["metadata"]["annotations"][OWNER] = ownership.mark(live).into();
+    }
+    patch
 }
 
 fn is_kubectl_apply(entry: &Value) -> bool {

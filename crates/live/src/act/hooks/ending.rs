@@ -4,8 +4,9 @@ use kube::api::DeleteParams;
 use rqchart::internal::parts::Hook;
 use rqchart::internal::views::ObjectExt as _;
 
-use super::{HookRun, RUN};
+use super::HookRun;
 use crate::connect::cluster::Cluster;
+use crate::connect::guard::HOOK_RUN;
 use crate::error::{Error, Result, answered};
 use crate::judge::workloads::State;
 use crate::observe::revision::application::HookState;
@@ -84,7 +85,7 @@ impl HookRun<'_> {
         if !hook.runs() {
             return Ok(HookState::Failed);
         }
-        let owned = self.owned(hook).await?.filter(|it| it.object.annotation(RUN) == Some(&self.id));
+        let owned = self.owned(hook).await?.filter(|it| it.object.annotation(HOOK_RUN) == Some(&self.id));
         let Some(owned) = owned else { return Ok(HookState::Removed) };
         let seen = SeenWorkload::with_pods(&self.cluster.api, owned.object.clone()).await?;
         let goes_on = |reason: &str| Err(Error::failed(format!("{} {reason}", seen.title())));

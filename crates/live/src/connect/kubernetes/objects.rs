@@ -163,6 +163,11 @@ impl Objects {
         Ok(found.map(manifest))
     }
 
+    /// Asks only for the metadata of an object.
+    pub(crate) async fn exists(&self, name: &str) -> Result<bool> {
+        Ok(self.send("get", self.path().get_metadata(name, &GetParams::default())).await?.is_some())
+    }
+
     /// Lists the objects that match a label selector. An empty one matches all.
     pub(crate) async fn list(&self, selector: &str) -> Result<Vec<Manifest>> {
         self.list_with(&ListParams::default().labels(selector)).await

@@ -24,8 +24,9 @@ use super::options::ApplyOptions;
 use crate::connect::kubernetes::ordinal;
 use crate::judge::workloads::has_readiness;
 use crate::observe::inventory::{Inventory, is_same};
-use crate::observe::revision::application::{ApplicationRecord, Applied, Event, HookRecord, applied_application};
-use crate::observe::revision::{Revision, RevisionStatus, next_number};
+use crate::observe::revision::application::{ApplicationRecord, Applied, Event, HookRecord};
+use crate::observe::revision::application_chart::main_chart;
+use crate::observe::revision::{Revision, RevisionStatus};
 use events::Events;
 
 /// What the application needs, before it is known whether the run is a repair.
@@ -79,7 +80,7 @@ impl<'a> ApplicationPart<'a> {
     pub(super) fn add_to(self, plan: &mut Plan, mends_database: bool, warnings: &mut Vec<String>) -> ApplicationRun {
         let Request { desired, facts, .. } = self.request;
         let is_mere_repair = mends_database && self.checksum == self.applied.checksum && !desired.intent.forces_hooks();
-        let mut next = Applied { revision: Some(next_number(&facts.history)), ..self.applied.clone() };
+        let mut next = Applied { revision: Some(self.request.number()), ..self.applied.clone() };
         let mut steps = ApplicationSteps::default();
         if desired.is_paused() {
             warnings.extend(self.pause_warning());
@@ -109,7 +110,7 @@ impl<'a> ApplicationPart<'a> {
         let awaited = if only_waits { std::mem::take(&mut steps.awaited) } else { Vec::new() };
         let steps = steps.add_to(plan);
         if !desired.hooks.is_empty() {
-            let old = applied_application(&facts.history).map(|revision| revision.objects_and_hooks().1);
+            let old = self.request.present_application().map(|revision| revision.objects_and_hooks().1);
             plan.objects.extend(sides.hook_changes(&old.unwrap_or_default()));
         }
         let replicas = autoscaled_counts(plan, &facts.found, &facts.planned);
@@ -156,9 +157,16 @@ impl<'a> ApplicationPart<'a> {
             continues: facts.history.last().filter(is_continued).map(|last| last.number),
             versions: readiness::versions(self.request, &self.applied, &self.checksum),
             kept_sizes: desired.kept_sizes_of_application(),
+            main_chart: main_chart(&desired.objects).or_else(|| self.earlier_main_chart()),
             earlier_backup: facts.history.last().and_then(backup_before_failure),
             ..ApplicationRecord::begin(self.applied, next, hooks)
         }
+    }
+
+    /// Stored manifests don't have the names of their templates.
+    fn earlier_main_chart(&self) -> Option<String> {
+        let mut records = self.request.facts.history.iter().rev().map(|revision| &revision.application);
+        records.find_map(|it| it.main_chart.as_ref().filter(|_| it.applied.checksum == self.checksum)).cloned()
     }
 
     /// Warns if a pause changes the application ahead of its hooks. Templates may scale it for the pause.

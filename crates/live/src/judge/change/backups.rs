@@ -19,7 +19,7 @@ use crate::connect::gate::Reason;
 use crate::connect::kubernetes::of_kind;
 use crate::error::Obstacle;
 use crate::observe::inventory::Inventory;
-use crate::observe::revision::{FirstBackup, Revision, RevisionStatus};
+use crate::observe::revision::{FirstBackup, Revision, recent_failures};
 
 /// Returns the CronJob of `backup.scheduled`.
 pub(crate) fn backup_job(objects: &[Manifest]) -> Option<&Manifest> {
@@ -59,8 +59,7 @@ pub(super) fn first_backup(
 
 /// Returns the backup that an install has loaded, if the application hasn't succeeded since.
 pub(crate) fn loaded_first_backup(history: &[Revision]) -> Option<&str> {
-    let failures = history.iter().rev().take_while(|revision| revision.status != RevisionStatus::Succeeded);
-    let mut backups = failures.filter_map(|revision| revision.journal.as_ref()?.first_backup.as_ref());
+    let mut backups = recent_failures(history).filter_map(|revision| revision.journal.as_ref()?.first_backup.as_ref());
     backups.next().filter(|backup| backup.is_done).map(|backup| backup.name.as_str())
 }
 
@@ -89,8 +88,7 @@ pub(super) fn lost_upload(objects: &[Manifest], FirstBackup { name, .. }: &First
 
 /// Returns the number of a revision that has failed before it loaded the backup of its own steps, and that backup.
 pub(crate) fn unloaded_backup(history: &[Revision]) -> Option<(u32, &Path)> {
-    let mut failures = history.iter().rev().take_while(|revision| revision.status != RevisionStatus::Succeeded);
-    failures.find_map(|it| Some((it.number, it.journal.as_ref()?.unloaded_backup()?.as_path())))
+    recent_failures(history).find_map(|it| Some((it.number, it.journal.as_ref()?.unloaded_backup()?.as_path())))
 }
 
 /// Returns a warning about such a backup, or an obstacle if the database may be empty.

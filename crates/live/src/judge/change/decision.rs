@@ -3,7 +3,8 @@
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::internal::generated_secrets::GeneratedSecret;
-use rqchart::internal::objects::ManifestExt as _;
+use rqchart::internal::ownership::tool_title;
+use rqchart::internal::parts::has_application_workload;
 use rqchart::internal::plan::as_applied;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::plan::ObjectChangeExt as _;
@@ -21,7 +22,7 @@ use super::options::ApplyOptions;
 use crate::connect::activity::Holder;
 use crate::connect::kubernetes::{of_kind, ordinal};
 use crate::error::{Error, Obstacle, Result};
-use crate::observe::inventory::Inventory;
+use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::owner::Owner;
 use crate::observe::revision::{
     FirstBackup, Journal, Repair, Revision, RevisionChart, RevisionStatus, RunKind, Task, last_working_database,
@@ -46,7 +47,11 @@ pub struct Change {
     pub(crate) desired: Desired,
     pub(crate) options: ApplyOptions,
     pub(crate) history: Vec<Revision>,
+    /// The revision to store first: see [`inherited`](super::inherited).
+    pub(crate) inherited: Option<Revision>,
     pub(crate) found: Inventory,
+    /// Whether it takes objects from another tool.
+    pub(super) takes_over: bool,
     /// The objects to delete first: see [`reinstall`](super::reinstall).
     pub(crate) leftovers: Vec<Manifest>,
     /// See [`Journal::kept`].
@@ -79,7 +84,9 @@ impl Change {
             desired: desired.clone(),
             options: options.clone(),
             history: facts.history,
+            inherited: None,
             found: facts.found,
+            takes_over: !facts.take_over.taken.is_empty(),
             leftovers: Vec::new(),
             kept: facts.kept,
             time: facts.time,
@@ -129,6 +136,38 @@ impl Change {
             [false, false] => "it is applied already, so no object changes",
         };
         Some(format!("Going back to revision {}{}: {parts}", target.number, chart.unwrap_or_default()))
+    }
+
+    /// Says whether the application is installed or upgraded, because that decides which hooks run.
+    pub(crate) fn describe_application(&self) -> Option<String> {
+        let Desired { objects, hooks, intent, .. } = &self.desired;
+        let record = &self.application.record;
+        let has_application = has_application_workload(objects) || !hooks.is_empty();
+        if !has_application || intent.is_rollback() {
+            return None;
+        }
+        if record.applied.needs_install() {
+            return Some("This is the install of the application.".to_owned());
+        }
+        if let Some(Revision { description, number, .. }) = &self.inherited {
+            return Some(format!(
+                "This is an upgrade of the application from {description}. Revision {number} keeps that version, as the way back."
+            ));
+        }
+        (record.is_upgrade() || !record.hooks.is_empty()).then(|| "This is an upgrade of the application.".to_owned())
+    }
+
+    /// Names the desired objects that belong to a tool which doesn't manage the database.
+    pub(crate) fn describe_other_tool(&self) -> Option<String> {
+        const MAX_NAMES: usize = 5;
+        let is_desired = |live: &Manifest| self.desired.objects.iter().any(|new| is_same(new, live));
+        let foreign = self.found.foreign.iter().map(|(live, _)| live);
+        let objects: Vec<_> = foreign.filter(|it| self.found.ownership.belongs_to_tool(it) && is_desired(it)).collect();
+        let title = tool_title(objects.first()?);
+        let names: Vec<_> = objects.iter().take(MAX_NAMES).map(|it| self.found.ownership.describe(it)).collect();
+        let others = objects.len() - names.len();
+        let rest = if others > 0 { format!(" and {others} more objects") } else { String::new() };
+        Some(format!("{}{rest} in {title}", names.join(", ")))
     }
 
     /// Returns the backup that the release has waited for before this change.
@@ -202,13 +241,15 @@ impl Change {
     /// Returns the hooks that its steps run, in their order.
     pub(crate) fn hooks(&self) -> Vec<&Manifest> {
         let records = self.application.record.hooks.iter();
-        records.filter_map(|record| self.desired.hooks.iter().find(|hook| hook.is_named_by(&record.hook))).collect()
+        records.filter_map(|record| record.find(&self.desired.hooks)).collect()
     }
 
     /// Returns the newest revision, if this changes nothing about it.
     pub(crate) fn same_revision(&self) -> Option<&Revision> {
         self.history.last().filter(|last| {
             last.status == RevisionStatus::Succeeded
+                && !self.takes_over
+                && self.inherited.is_none()
                 && last.stranded_pods.is_empty()
                 && last.copied_from.is_none()
                 && last.deletion.is_none()
@@ -253,11 +294,11 @@ impl Change {
             }
             Some(number) => format!("rollback to {number}"),
             None if is_new => "install".to_owned(),
-            None if self.history.is_empty() => "takeover".to_owned(),
+            None if self.history.is_empty() || self.takes_over => "takeover".to_owned(),
             None => "change".to_owned(),
         };
         Revision {
-            number: next_number(&self.history),
+            number: next_number(&self.history) + u32::from(self.inherited.is_some()),
             time: self.time,
             status: RevisionStatus::Unfinished,
             description,
@@ -272,7 +313,9 @@ impl Change {
             inert_hooks: Vec::new(),
             deletion: None,
             chart: RevisionChart::new(self.desired.chart.clone()),
+            inherited: None,
             journal: Some(Journal {
+                takes_over: self.takes_over,
                 application_from: has_application.then_some(database_steps),
                 is_atomic: self.options.atomic && has_application,
                 steps,

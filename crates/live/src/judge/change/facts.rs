@@ -11,6 +11,7 @@ use crate::observe::inventory::Inventory;
 use crate::observe::release_objects::{ForeignAddress, UsersFile};
 use crate::observe::revision::Revision;
 use crate::observe::start_files::OutdatedFile;
+use crate::observe::take_over::TakeOver;
 
 pub(crate) struct Facts {
     pub(crate) time: Timestamp,
@@ -20,6 +21,7 @@ pub(crate) struct Facts {
     pub(crate) history: Vec<Revision>,
     /// The live objects, without the differences that an apply wouldn't remove.
     pub(crate) found: Inventory,
+    pub(crate) take_over: TakeOver,
     /// The desired manifests, without those that another release has applied too.
     pub(crate) planned: Vec<Manifest>,
     /// The desired hooks that run no pod and can be read, each with its live object.

@@ -27,6 +27,7 @@ ids! {
     UPLOAD_LOST "upload-lost"
     DROPPED_CHART "dropped-chart"
     DROPPED_MANIFESTS "dropped-manifests"
+    HELM_PENDING "helm-pending"
     NO_PASSWORD "no-password"
     INCOMPLETE_USER "incomplete-user"
     UNPINNED_VOLUMES "unpinned-volumes"

@@ -17,8 +17,7 @@ pub(super) fn find(request: &Request<'_>, plan: &Plan) -> Vec<Obstacle> {
     }
     let target = Target::new(&desired.release, &facts.namespace);
     // These name the cause of a lost application. They also count if it has no workload.
-    let dropped =
-        [chart::check_dropped(&facts.history, desired, &target), prerendered::check_dropped(&facts.history, desired)];
+    let dropped = [chart::check_dropped(&facts.history, desired, &target), prerendered::check_dropped(facts, desired)];
     let dropped: Vec<_> = dropped.into_iter().flatten().collect();
     let needs_consent = |consequence: &&Consequence| match consequence.id {
         ConsequenceKind::AutomaticBackupsRemoved => desired.values["backup"]["suspendAutomatic"] != true,

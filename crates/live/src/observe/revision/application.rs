@@ -11,7 +11,8 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use rqchart::Manifest;
-use rqchart::internal::parts::Parts;
+use rqchart::internal::objects::ManifestExt as _;
+use rqchart::internal::parts::{Hook, Parts};
 use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::internal::topology;
 use rqchart_core::plan::{Action, ObjectRef};
@@ -41,6 +42,8 @@ pub(crate) struct ApplicationRecord {
     pub(crate) versions: Versions,
     /// The volumes of the application that are larger than its templates say.
     pub(crate) kept_sizes: Vec<KeptSize>,
+    /// See [`main_chart`](super::application_chart::main_chart).
+    pub(crate) main_chart: Option<String>,
 }
 
 /// A volume that stays larger than an earlier manifest says.
@@ -160,6 +163,11 @@ impl Applied {
 impl HookRecord {
     fn runs(&self) -> bool {
         matches!(self.hook.known_kind(), "Job" | "Pod")
+    }
+
+    /// Returns its manifest. Hooks of different events can have the same name.
+    pub(crate) fn find<'a>(&self, hooks: &'a [Manifest]) -> Option<&'a Manifest> {
+        hooks.iter().find(|hook| hook.is_named_by(&self.hook) && Hook(hook).has_event(self.event.name()))
     }
 
     /// Returns the record for an action that runs a hook.

@@ -27,7 +27,8 @@ pub(super) fn relocate(mut revision: Revision, secret: &Manifest) -> Revision {
 
 /// Returns the namespace that a revision's Secret was copied from. `apply` stores a revision only in the namespace of its StatefulSets.
 pub(super) fn origin(revision: &Revision, secret: &Manifest) -> Option<String> {
-    let origin = revision.objects.iter().filter(|object| object["kind"] == "StatefulSet").find_map(namespace)?;
+    let of_database = || revision.objects.iter().filter(|object| object["kind"] == "StatefulSet").find_map(namespace);
+    let origin = revision.inherited.as_ref().map(|it| it.namespace.as_str()).or_else(of_database)?;
     (origin != secret.namespace.as_deref()?).then(|| origin.to_owned())
 }
 
@@ -39,7 +40,7 @@ fn namespace(object: &Value) -> Option<&str> {
 mod tests {
     use super::*;
     use crate::connect::kubernetes::manifest;
-    use crate::observe::revision::{Journal, examples, newest, original, secret};
+    use crate::observe::revision::{Journal, examples, newest, originals, secret};
 
     #[test]
     fn a_copied_revision_names_nothing_outside_of_its_namespace_and_cannot_be_resumed() {
@@ -50,12 +51,12 @@ mod tests {
         (revision.objects, revision.journal) =
             (objects.iter().map(|it| it.object.clone()).collect(), Some(Journal::default()));
         let stored_in = |namespace: &str| {
-            let mut secret = secret::write("a", &revision).unwrap();
+            let mut secret = secret::write("a", &revision).unwrap().secret;
             secret["metadata"]["namespace"] = namespace.into();
             manifest(secret)
         };
         assert_eq!(newest([&stored_in("prod")]).as_ref(), Some(&revision));
-        assert!(original(&stored_in("prod")).is_none());
+        assert!(originals(&[&stored_in("prod")]).is_empty());
 
         let copy = newest([&stored_in("staging")]).unwrap();
         assert_eq!(
@@ -64,6 +65,6 @@ mod tests {
         );
         assert_eq!(copy.objects.len(), objects.len() - 4);
         assert!(copy.objects.iter().all(|object| namespace(object) == Some("staging")));
-        assert_eq!(original(&stored_in("staging")).unwrap().1.len(), objects.len());
+        assert_eq!(originals(&[&stored_in("staging")])[0].1.len(), objects.len());
     }
 }

@@ -52,6 +52,8 @@ pub(crate) struct Journal {
     pub(crate) is_atomic: bool,
     /// The temporary Deployments that its steps or those before a revert start.
     pub(crate) temporary: Vec<Value>,
+    /// Whether it has yet to take its objects from another tool. That comes before the first step.
+    pub(crate) takes_over: bool,
 }
 
 /// An object that hasn't gone back.

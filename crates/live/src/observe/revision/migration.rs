@@ -117,6 +117,7 @@ fn load(stored: StoredRevision) -> Revision {
         application: stored.application.map_or_default(ApplicationRecord::load),
         deletion: stored.deletion.map(|it| DeletionProgress { time: it.time, done: it.done }),
         chart: RevisionChart::new(Storable::load(stored.chart)),
+        inherited: Storable::load(stored.inherited),
         journal: stored.journal.map(load_journal),
         copied_from: None,
         reminders: Vec::new(),
@@ -144,6 +145,7 @@ fn load_journal(stored: StoredJournal) -> Journal {
         application_from: stored.application_from,
         is_atomic: stored.is_atomic,
         temporary: stored.temporary,
+        takes_over: stored.takes_over,
     }
 }
 

@@ -16,7 +16,9 @@ use serde_json::Value;
 use super::journal::Journal;
 use super::kind::RunKind;
 use super::{Presets, Revision};
-use records::{StoredApplication, StoredChart, StoredFirstBackup, StoredLeftOut, StoredStatus, StoredTask};
+use records::{
+    StoredApplication, StoredChart, StoredFirstBackup, StoredInherited, StoredLeftOut, StoredStatus, StoredTask,
+};
 
 /// The version of today's defaults. In version 0, everybody gets in without a password.
 const DEFAULTS: u32 = 1;
@@ -51,6 +53,8 @@ pub(super) struct StoredRevision {
     pub(super) deletion: Option<StoredDeletion>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) chart: Option<StoredChart>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) inherited: Option<StoredInherited>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) journal: Option<StoredJournal>,
 }
@@ -107,6 +111,8 @@ pub(super) struct StoredJournal {
     pub(super) is_atomic: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) temporary: Vec<Value>,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub(super) takes_over: bool,
     /// Whether the Job of the next step was created. It is only read: `application` has the state of each hook.
     #[serde(default, skip_serializing)]
     pub(super) has_started_hook: bool,
@@ -148,6 +154,7 @@ impl StoredRevision {
             pending_hooks: None,
             deletion: revision.deletion.as_ref().map(|it| StoredDeletion { time: it.time, done: it.done }),
             chart: revision.chart.own().map(Storable::store),
+            inherited: revision.inherited.store(),
             journal: revision.journal.as_ref().map(StoredJournal::new),
         }
     }
@@ -175,6 +182,7 @@ impl StoredJournal {
             application_from: journal.application_from,
             is_atomic: journal.is_atomic,
             temporary: journal.temporary.clone(),
+            takes_over: journal.takes_over,
             has_started_hook: false,
         }
     }

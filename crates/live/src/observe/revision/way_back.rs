@@ -15,7 +15,9 @@ pub(crate) struct WayBack<'a> {
 
 impl<'a> WayBack<'a> {
     pub(crate) fn read(history: impl IntoIterator<Item = &'a Revision>) -> Self {
-        let revisions: Vec<_> = history.into_iter().collect();
+        let mut revisions: Vec<_> = history.into_iter().collect();
+        // Another tool had the application since the revisions before a take-over.
+        revisions.drain(..revisions.iter().rposition(|it| it.is_inherited()).unwrap_or(0));
         let is_needed = |checksum: &str| revisions.iter().any(|it| it.application.applied.checksum == checksum);
         let mut versions = Versions::default();
         for revision in &revisions {

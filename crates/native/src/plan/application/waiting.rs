@@ -13,7 +13,7 @@ use crate::objects::uses;
 use crate::objects::views::{PodView, items};
 use crate::releases::database_workloads::is_backup_job;
 use crate::releases::parts::Parts;
-use crate::releases::roles::{ObjectRole, Roles, is_workload};
+use crate::releases::roles::{ObjectRole, Roles, is_served_by, is_workload};
 use crate::uploads::file_text;
 
 pub(super) const PRE_ROLLBACK: &str = "pre-rollback";
@@ -46,7 +46,9 @@ impl ApplicationChange<'_> {
             }
             let object = find(&new.application, change)?;
             let goes_first = if change.change == Fate::Added {
-                !is_workload(object) || serves_database(object, &new)
+                // A webhook without its server would block the pods of the database and of the hooks.
+                let needs_workload = is_workload(object) || is_served_by(object, self.new);
+                !needs_workload || serves_database(object, &new)
             } else {
                 object.is_kind("CustomResourceDefinition")
                     || is_only_for_hooks(object)

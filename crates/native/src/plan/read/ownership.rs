@@ -5,8 +5,12 @@
 
 mod database;
 mod rules;
+mod tools;
 
 use std::fmt;
+use std::sync::OnceLock;
+
+use rqchart_core::plan::ObjectRef;
 
 use super::left_claims::has_note;
 use super::normalize::split_ordinal;
@@ -16,6 +20,7 @@ pub use crate::objects::is_same;
 use crate::objects::views::ObjectExt as _;
 use crate::releases::running::is_database;
 use database::{Database, databases, selected_release};
+pub use tools::{tool, tool_title};
 
 /// The annotation that names the owner of an object whose labels can't: `RELEASE`, or `NAMESPACE/RELEASE` outside of that namespace.
 pub const OWNER: &str = "rqchart/owner";
@@ -75,6 +80,10 @@ pub struct Ownership {
     own: Vec<Database>,
     others: Vec<Database>,
     neighbours: Vec<Neighbour>,
+    /// Whether the release may take the desired objects from Helm, Argo CD or Flux.
+    takes_over: bool,
+    /// The desired objects that the chart renders for the database.
+    built_in: OnceLock<Vec<ObjectRef>>,
 }
 
 impl Ownership {
@@ -95,6 +104,8 @@ impl Ownership {
             own: Vec::new(),
             others: Vec::new(),
             neighbours: Vec::new(),
+            takes_over: false,
+            built_in: OnceLock::new(),
         };
         let all = databases(&this.live);
         (this.own, this.others) = all.iter().cloned().partition(|it| this.is_expected(it) || this.is_named(it, &all));

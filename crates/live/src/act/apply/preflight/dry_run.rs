@@ -50,9 +50,11 @@ impl Cluster {
             }
         }
         if !change.plan.steps.is_empty() || change.history.is_empty() {
-            let stored = answered(self.try_revision(&change.desired.release, &change.revision(), has_namespace).await)?;
-            if let Some(error) = stored.err().filter(|error| !error.is_missing_permission()) {
-                found.add(REJECTED, format!("the revision can't be stored: {error}"));
+            for revision in change.inherited.iter().chain([&change.revision()]) {
+                let stored = answered(self.try_revision(&change.desired.release, revision, has_namespace).await)?;
+                if let Some(error) = stored.err().filter(|error| !error.is_missing_permission()) {
+                    found.add(REJECTED, format!("the revision can't be stored: {error}"));
+                }
             }
         }
         Ok(found)

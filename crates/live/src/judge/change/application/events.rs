@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 
 use rqchart::Manifest;
-use rqchart::internal::parts::{Hook, uses};
+use rqchart::internal::parts::{Hook, has_application_workload, is_workload, uses};
 use rqchart::internal::plan::LAST_APPLIED;
+use rqchart::internal::plan::inventory::is_database;
 use rqchart::internal::views::{ObjectExt as _, entries};
 use rqchart_core::plan::Plan;
 use serde_json::Value;
@@ -12,8 +13,8 @@ use serde_json::Value;
 use crate::connect::kubernetes::runs_rqlite;
 use crate::connect::sent_object::for_server;
 use crate::judge::change::Request;
-use crate::observe::revision::RevisionStatus;
 use crate::observe::revision::application::{Applied, Event, applied_application};
+use crate::observe::revision::{Revision, RevisionStatus};
 
 #[derive(Default)]
 pub(super) struct Events {
@@ -27,14 +28,40 @@ pub(super) struct Events {
 pub(super) fn applied_version(request: &Request<'_>, whole: &Plan, checksum: &str) -> Applied {
     let has_database = request.planner.old.iter().any(runs_rqlite);
     let has_disks = !request.starts_over && !request.facts.found.claims.is_empty();
-    match request.facts.history.last() {
-        Some(last) if has_database || has_disks => last.application.applied.clone(),
-        Some(last) => Applied { revision: last.application.applied.revision, ..Applied::before_install() },
-        None if !has_database => Applied::before_install(),
-        // Another tool has applied the release.
-        None if request.sides().changes_application(&whole.objects) => Applied::unknown(),
+    let has_data = has_database || has_disks;
+    let mut applied = match request.inherited.or(request.facts.history.last()) {
+        Some(last) => last.application.applied.clone(),
+        // Another tool has applied the release, or nobody.
+        None if !has_database || request.sides().changes_application(&whole.objects) => Applied::unknown(),
         None => Applied { checksum: checksum.to_owned(), ..Applied::default() },
+    };
+    let is_new = !has_database && (!has_disks || request.facts.history.is_empty());
+    if installs(request, is_new) {
+        let checksum = if is_new { String::new() } else { applied.checksum };
+        return Applied { revision: applied.revision, checksum, ..Applied::before_install() };
     }
+    // Nothing shows that the migrations of this version have reached this database.
+    if (request.inherited.is_some() || !has_data) && !applied.needs_install() {
+        applied.due.extend(Event::UPGRADE);
+    }
+    applied
+}
+
+/// Whether a run brings the application's first workload. With a new database, an application of only hooks is installed, too.
+fn installs(request: &Request<'_>, is_new_database: bool) -> bool {
+    let Request { facts, inherited, .. } = request;
+    let has_run_install = |it: &Revision| it.application.hooks.iter().any(|hook| Event::INSTALL.contains(&hook.event));
+    let shows_application = |revision: &Revision| {
+        let applied = &revision.application.applied;
+        let has_workload = || has_application_workload(&[revision.objects(), revision.left_objects()].concat());
+        applied.revision == Some(revision.number)
+            && !applied.needs_install()
+            && (has_run_install(revision) && !is_new_database || has_workload())
+    };
+    (is_new_database || has_application_workload(&facts.planned))
+        && !has_application_workload(&facts.found.objects)
+        && !facts.take_over.left.iter().any(|it| is_workload(it) && !is_database(it))
+        && !inherited.iter().copied().chain(facts.history.iter().rev()).any(shows_application)
 }
 
 pub(super) fn find(request: &Request<'_>, applied: &Applied, is_changed: bool) -> Events {

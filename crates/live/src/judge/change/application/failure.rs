@@ -13,7 +13,7 @@ use crate::judge::change::differences::change_of;
 use crate::observe::inventory::is_same;
 use crate::observe::revision::application::Applied;
 use crate::observe::revision::way_back::WayBack;
-use crate::observe::revision::{Journal, Revision, last_success};
+use crate::observe::revision::{Journal, Revision, began_with_install, last_success};
 
 /// The state that a revert leads to.
 #[derive(Clone)]
@@ -59,8 +59,10 @@ impl<'a> Attempt<'a> {
         let working =
             self.history().last_working_before(self.revision.number).filter(|_| self.journal.rollback_to.is_none());
         let success = working.or(last_success(self.earlier));
-        let has_never_worked = success.is_none() && self.earlier.first().is_some_and(|first| first.is_install);
-        if self.journal.previous.is_empty() || has_never_worked {
+        let has_never_worked = success.is_none() && began_with_install(self.earlier);
+        // A take-over can install the database beside an application that has worked.
+        let inherits = success.is_some_and(Revision::is_inherited);
+        if self.journal.previous.is_empty() && !inherits || has_never_worked {
             return None;
         }
         let before = self.earlier.last().map_or_default(|last| last.application.applied.clone());
@@ -69,7 +71,10 @@ impl<'a> Attempt<'a> {
         let is_changed = before.checksum != record.wanted_checksum() || record.continues.is_some();
         // As in Helm, the application of a failed run is no state to go back to.
         let is_better = |it: &&Revision| {
-            is_changed && it.copied_from.is_none() && it.application.applied.checksum != before.checksum
+            let is_other_version = is_changed && it.application.applied.checksum != before.checksum;
+            // The live objects can be those of an upgrade that has failed in Helm.
+            let is_taken_over = it.is_inherited() && before.revision == Some(it.number);
+            it.copied_from.is_none() && (is_other_version || is_taken_over)
         };
         Some(match success.filter(is_better) {
             Some(success) => Fallback {

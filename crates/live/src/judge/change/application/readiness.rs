@@ -10,9 +10,8 @@ use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Fate, ObjectChange};
 
 use crate::judge::change::Request;
-use crate::judge::change::facts::Facts;
 use crate::judge::workloads::{State, has_readiness};
-use crate::observe::revision::application::{Applied, applied_application};
+use crate::observe::revision::application::Applied;
 use crate::observe::revision::versions::Versions;
 use crate::observe::revision::way_back::WayBack;
 use crate::observe::workloads::SeenWorkload;
@@ -21,7 +20,7 @@ use crate::observe::workloads::SeenWorkload;
 pub(super) fn versions(request: &Request<'_>, applied: &Applied, checksum: &str) -> Versions {
     let Request { desired, facts, .. } = request;
     let mut versions = WayBack::read(&facts.history).versions;
-    if let Some(is_ready) = is_ready(facts).filter(|_| !applied.checksum.is_empty()) {
+    if let Some(is_ready) = is_ready(request).filter(|_| !applied.checksum.is_empty()) {
         versions.note_readiness(&applied.checksum, is_ready);
     }
     let Some(target) = facts.history.iter().find(|it| Some(it.number) == desired.intent.rollback_to()) else {
@@ -44,8 +43,9 @@ pub(crate) fn lasting_workloads(objects: &[Manifest]) -> Vec<&Manifest> {
 }
 
 /// Returns whether the applied version is ready. `None` if its workloads say nothing about it.
-fn is_ready(facts: &Facts) -> Option<bool> {
-    let (objects, _) = applied_application(&facts.history)?.objects_and_hooks();
+fn is_ready(request: &Request<'_>) -> Option<bool> {
+    let facts = request.facts;
+    let (objects, _) = request.present_application()?.objects_and_hooks();
     if objects.iter().any(Manifest::is_paused) || Parts::read(&objects).application.is_empty() {
         return None;
     }

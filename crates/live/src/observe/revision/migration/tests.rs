@@ -132,7 +132,8 @@ fn a_deleted_custom_resource_gets_the_group_of_the_previous_state() {
 /// The first released `apply` was killed while it changed the replicas and the formation.
 #[test]
 fn a_secret_of_the_first_release_is_read() {
-    let revision = migrate(secret::read(&manifest(include_str!("killed_apply.json").parse().unwrap())).unwrap(), &[]);
+    let revision =
+        migrate(secret::read(&manifest(include_str!("killed_apply.json").parse().unwrap()), &[]).unwrap(), &[]);
     assert_eq!((revision.number, revision.status), (2, RevisionStatus::Unfinished));
     assert_eq!(revision.values, json!({ "replicas": 1, "formation": "parallel", "auth": { "openTo": "all" } }));
     assert_eq!(revision.objects().len(), 6);

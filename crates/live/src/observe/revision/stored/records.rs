@@ -10,11 +10,11 @@ use rqchart_core::internal::{Storable, StoredAction, StoredRef};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::observe::revision::RevisionStatus;
 use crate::observe::revision::application::{ApplicationRecord, Applied, Event, HookRecord, HookState, KeptSize};
 use crate::observe::revision::chart::OwnChart;
 use crate::observe::revision::journal::{FirstBackup, LeftOut, Task};
 use crate::observe::revision::versions::{Readiness, VersionRecord, Versions};
+use crate::observe::revision::{Inherited, RevisionStatus};
 
 /// Defines the stored form of each struct, and implements [`Storable`]. `[omit TEST]` leaves a key out if it passes the test.
 macro_rules! stored_structs {
@@ -75,6 +75,7 @@ stored_structs! {
         "defaults" => defaults: Vec<String>,
         "source" => source: Option<String> [omit "Option::is_none"],
     }
+    StoredInherited for Inherited { "namespace" => namespace: String, "left" => left: Vec<Value> }
     StoredApplication for ApplicationRecord {
         "applied" => applied: StoredApplied,
         "next" => next: Option<StoredApplied> [omit "Option::is_none"],
@@ -86,6 +87,7 @@ stored_structs! {
         "earlierBackup" => earlier_backup: Option<PathBuf> [omit "Option::is_none"],
         "versions" => versions: BTreeMap<String, StoredVersion> [omit "BTreeMap::is_empty"],
         "keptSizes" => kept_sizes: Vec<StoredSize> [omit "Vec::is_empty"],
+        "mainChart" => main_chart: Option<String> [omit "Option::is_none"],
     }
     StoredApplied for Applied {
         "revision" => revision: Option<u32>,

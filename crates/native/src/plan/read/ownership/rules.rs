@@ -1,10 +1,9 @@
-//! The rules for one object. The strongest evidence comes first: a StatefulSet that runs, a mark, a creator, and then labels.
+//! The rules for one object. The strongest evidence comes first: a StatefulSet that runs, another tool, a mark, a creator, and then labels.
 
-use rqchart_core::internal::plan::GitOps;
 use rqchart_core::internal::plan::HasKind as _;
 
 use super::database::Database;
-use super::{Neighbour, OWNER, Ownership, REVISION_OF, Standing, is_same};
+use super::{Neighbour, OWNER, Ownership, REVISION_OF, Standing, is_same, tool};
 use crate::Manifest;
 use crate::generated_secrets::GENERATED_FOR;
 use crate::objects::ManifestExt as _;
@@ -39,7 +38,8 @@ impl Ownership {
     }
 
     fn judge_owner(&self, object: &Manifest) -> Standing {
-        if let Some(standing) = self.judge_by_set(object).or_else(|| self.judge_by_mark(object)) {
+        let by_set = self.judge_by_set(object);
+        if let Some(standing) = by_set.or_else(|| self.judge_by_tool(object)).or_else(|| self.judge_by_mark(object)) {
             return standing;
         }
         let own_label = object.label(REVISION_OF).or(object.label(GENERATED_FOR));
@@ -226,11 +226,6 @@ impl Ownership {
         let release = workload.release().filter(|name| *name != self.release && workload.is_from_chart());
         release.map_or_else(String::new, |name| format!(" of the release {name}"))
     }
-}
-
-/// Returns the controller and the Helm release whose marks an object has.
-fn tool(object: &Manifest) -> (Option<GitOps>, Option<&str>) {
-    (gitops(object), object.annotation("meta.helm.sh/release-name"))
 }
 
 fn belongs_to(owner: &str) -> Standing {
