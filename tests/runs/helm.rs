@@ -171,8 +171,7 @@ fn a_take_over_deletes_nothing_and_the_record_stays_while_helm_uses_it() {
         rqlite["spec"]["template"]["spec"]["containers"][0]["image"] = "rqlite/rqlite:9.0.0".into();
         helm_install(server, &[config_map("old"), rqlite]);
         let warnings = plan(person, &apply("2", "--take-over")).await.warnings.join("\n");
-        for expected in
-            ["kubectl delete configmaps old -n default", "rqchart restore rqdb -n default --from old.sqlite"]
+        for expected in ["kubectl delete configmap old -n default", "rqchart restore rqdb -n default --from old.sqlite"]
         {
             assert!(warnings.contains(expected), "{warnings}");
         }
@@ -209,10 +208,7 @@ fn without_manifests_only_the_database_is_taken() {
         store_record(server, 1, "deployed", &[workloads::objects("1"), vec![set]].concat());
         person.ok("apply --take-over").await;
         let advice = record_advice(person).await.concat();
-        assert!(
-            advice.ends_with("annotate statefulsets.apps/rqdb helm.sh/resource-policy=keep -n default"),
-            "{advice}"
-        );
+        assert!(advice.ends_with("annotate statefulset/rqdb helm.sh/resource-policy=keep -n default"), "{advice}");
         person.ok("delete").await;
         assert!(server.running().is_some() && !has_our_marks(server, "deployments", "web"));
     });

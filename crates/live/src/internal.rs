@@ -80,6 +80,8 @@ expose! {
     fn printed_context(self: &Self) -> KubeContext;
     fn server(self: &Self) -> Option<String>;
     fn locked_releases(self: &Self) -> Vec<String>;
+    fn without_stage(self: &Self) -> Self;
+    async fn read_ahead_for(self: &Self, release: &str) -> Self;
     async fn unlock(self: &Self, release: &str) -> Result<()>;
     async fn delete_temporary_objects(self: &Self) -> Result<()>;
     async fn list(self: &Self, all_namespaces: bool) -> Result<Vec<ReleaseSummary>>;
@@ -159,6 +161,7 @@ expose! {
     ChangeExt for Change:
     fn allowed_obstacles(self: &Self) -> &[Obstacle];
     fn new_secrets(self: &Self) -> &[GeneratedSecret];
+    fn unchanged_database(self: &Self) -> Option<&Release>;
     fn describe_application(self: &Self) -> Option<String>;
     fn describe_other_tool(self: &Self) -> Option<String>;
 }

@@ -102,10 +102,9 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
     connection.namespace = connection.namespace.or(args.values.from_link.as_ref().map(|_| link.namespace));
     let name = args.release.clone().unwrap_or(link.name);
     connection.run(async |cluster| {
-        let (reuses_values, target) =
-            tokio::join!(Box::pin(args.check_verb(verb, &cluster, &name, &releases.sources)), cluster.target(&name));
-        let reuses_values = reuses_values?;
-        let target = target?;
+        let cluster = Box::pin(cluster.read_ahead_for(&name)).await;
+        let reuses_values = Box::pin(args.check_verb(verb, &cluster, &name, &releases.sources)).await?;
+        let target = cluster.target(&name).await?;
         releases.place.namespace = Some(target.namespace);
         releases.place.kube_version = target.kube_version;
         let (mut dropped, mut presets) = (None, Presets::Known(args.values.presets.clone()));
@@ -130,7 +129,7 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
         };
         let desired = desired.with_presets(presets);
         let verdict = match &args.from_copy {
-            Some(backup) => Box::pin(args.change.install_from_copy(&cluster, &desired, backup)).await?,
+            Some(backup) => Box::pin(args.change.install_from_copy(&cluster.without_stage(), &desired, backup)).await?,
             None => Box::pin(args.change.make(&cluster, &desired, args.create_namespace, dropped.as_deref())).await?,
         };
         let is_done = verdict == Verdict::Fine && !args.change.is_dry_run();

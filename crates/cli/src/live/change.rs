@@ -161,7 +161,7 @@ impl ChangeArgs {
         if let Some(backup) = backup {
             print_prose(&format!("Restored: each node has the rows of {}.", backup.name))?;
         }
-        report_success(cluster, desired, deployed.change.as_deref(), &deployed.revision).await
+        report_success(&cluster.without_stage(), desired, deployed.change.as_deref(), &deployed.revision).await
     }
 
     async fn ask_to_finish(&self, unfinished: &Unfinished) -> Result<Answer, Failure> {
@@ -296,11 +296,20 @@ async fn report_success(
     revision: &Revision,
 ) -> Result<Verdict, Failure> {
     end_bar();
-    print_prose(&summary(desired, revision, cluster.query_user(desired.objects()).await.as_deref()))?;
-    for check in Box::pin(cluster.check_backup_stores(desired, change)).await {
-        if check.has_failed { report::warning(&check.message) } else { print_prose(&check.message)? }
+    let introduction = async {
+        print_prose(&summary(desired, revision, cluster.query_user(desired.objects()).await.as_deref()))?;
+        let checks = Box::pin(cluster.check_backup_stores(desired, change)).await;
+        for check in &checks {
+            if check.has_failed { report::warning(&check.message) } else { print_prose(&check.message)? }
+        }
+        Ok::<_, Failure>(!checks.is_empty())
+    };
+    let (has_checked_stores, mut found) = tokio::join!(introduction, status(cluster, desired, change));
+    // The test of a store can take minutes.
+    if has_checked_stores? {
+        found = status(cluster, desired, change).await;
     }
-    let Status { problems, workloads, .. } = status(cluster, desired).await;
+    let Status { problems, workloads, .. } = found;
     if !problems.is_empty() {
         print_prose(&format!("\nrqchart status reports:\n{}", super::status_text::list(&Vec::from_iter(&problems))))?;
     }
@@ -318,8 +327,14 @@ async fn report_success(
 }
 
 /// Returns what `status` finds. The change has succeeded also if it can't run.
-async fn status(cluster: &Cluster, desired: &Desired) -> Status {
-    let status = Box::pin(async { cluster.release(Some(desired.release())).await?.status().await }).await;
+async fn status(cluster: &Cluster, desired: &Desired, change: Option<&Change>) -> Status {
+    let status = Box::pin(async {
+        match change.and_then(Change::unchanged_database) {
+            Some(release) => release.status().await,
+            None => cluster.release(Some(desired.release())).await?.status().await,
+        }
+    });
+    let status = status.await;
     let mut status = status.unwrap_or_default();
     let is_noise = |it: &Problem| match it.id {
         ProblemKind::NotChecked => !hides_workloads(it),

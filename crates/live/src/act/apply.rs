@@ -26,6 +26,7 @@ mod statistics;
 mod stranded_pods;
 mod takeover;
 
+use std::future::ready;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use futures_util::FutureExt as _;
@@ -36,6 +37,7 @@ use serde_json::json;
 use crate::act::let_go::returned_objects;
 use crate::connect::activity::{Holder, only_waiting};
 use crate::connect::cluster::Cluster;
+use crate::connect::kubernetes::runs_rqlite;
 use crate::error::{ErrorKind, ReleaseState, Result, permitted};
 use crate::judge::change::{self, ApplyOptions, Change, Desired, Obstacle};
 use crate::observe::revision::Revision;
@@ -87,7 +89,9 @@ impl Cluster {
     /// Reads what a plan without the lock needs. Fails if another run is at work, unless a rollback may stop it.
     pub(super) async fn begin_planning(&self, desired: &Desired) -> Result<Planning> {
         let lock = self.lock(&desired.release);
-        let (stage, is_free) = tokio::join!(Box::pin(self.read_ahead(desired)), lock.is_free());
+        let stage = self.stage();
+        let history = stage.own_history(&desired.release).map(Result::unwrap_or_default);
+        let (stage, is_free) = tokio::join!(Box::pin(stage.read_ahead(desired, history)), lock.is_free());
         stage.revision_secrets(&desired.release).await?; // its errors explain more than those of the Lease
         if is_free? {
             return Ok(Planning { stage, waiting_run: None });
@@ -96,7 +100,8 @@ impl Cluster {
             Some(_) => lock.check_for_rollback().await?,
             None => lock.check().await.map(|()| None)?,
         };
-        Ok(Planning { stage: Box::pin(self.read_ahead(desired)).await, waiting_run })
+        let stage = Box::pin(self.without_stage().read_ahead(desired, ready(Vec::new()))).await;
+        Ok(Planning { stage, waiting_run })
     }
 
     /// Runs the steps of a change, and returns the revision that the release has then. All its pods are Ready members, unless
@@ -118,7 +123,8 @@ impl Cluster {
     /// A lost lock drops the work, so `has_begun` must outlive it.
     async fn lock_and_apply(&self, change: &Change, has_begun: &AtomicBool) -> Result<Revision> {
         change.check_allowed()?;
-        if change.options.create_namespace && self.api.get::<Namespace>(self.namespace()).await?.is_none() {
+        let may_lack_namespace = change.options.create_namespace && change.history.is_empty();
+        if may_lack_namespace && self.api.get::<Namespace>(self.namespace()).await?.is_none() {
             let namespace =
                 json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": self.namespace() } });
             match self.api.create::<Namespace>(&namespace).await {
@@ -136,12 +142,18 @@ impl Cluster {
     async fn apply_locked(&self, change: &Change, has_begun: &AtomicBool) -> Result<Revision> {
         let options = &change.options;
         // This stage begins under the lock, so it has no answer from the first plan.
-        let stage = Box::pin(self.read_ahead(&change.desired)).await;
+        let stage = self.stage();
+        let last = Vec::from_iter(change.history.last().cloned());
+        let gate = stage.gate(&change.desired.release);
+        let (_, is_open) = tokio::join!(Box::pin(stage.read_ahead(&change.desired, ready(last))), gate.is_unused());
         let now = change.confirm(stage.plan_change(&change.desired, options).await?)?;
         drop(stage);
         has_begun.store(true, Ordering::Relaxed);
         let run = Box::pin(self.run_change(&now));
-        let revision = self.with_clients(&now.desired.release, now.loads_backup(), run).await?;
+        let revision = match now.loads_backup() {
+            false if is_open => run.await?,
+            loads_backup => self.with_clients(&now.desired.release, loads_backup, run).await?,
+        };
         self.end_given_up_restore(&now).boxed().await.map(|()| revision)
     }
 
@@ -169,7 +181,9 @@ impl Cluster {
             self.save_revision(&desired.release, inherited).await?;
         }
         let earlier = history.iter().chain(&change.inherited).cloned().collect();
-        Run::new(self, &desired.release, options, change.revision(), earlier).start().await
+        let mut run = Run::new(self, &desired.release, options, change.revision(), earlier);
+        run.unchanged_database = change.unchanged_database();
+        run.start().await
     }
 
     /// Ends a run that has nothing to change. It can still wait for the application, and record that it is ready.
@@ -190,12 +204,24 @@ impl Cluster {
             permitted(self.save_revision(&desired.release, &revision).await)?;
         }
         if change.kind.leaves_database() {
-            revision.stranded_pods.extend(Box::pin(self.database_trouble(&desired.objects)).await);
+            revision
+                .stranded_pods
+                .extend(Box::pin(self.database_trouble(&desired.objects, change.unchanged_database())).await);
         }
         Ok(Revision { reminders: change.application.reminders.clone(), ..revision })
     }
 
+    /// Call this on a stage.
     async fn plan_change(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
+        let mut change = Box::pin(self.decide_change(desired, options)).await?;
+        let keeps_database = change.kind.leaves_database() || change.plan.steps.is_empty();
+        if keeps_database && let Some(set) = change.found.objects.iter().find(|it| runs_rqlite(it)) {
+            change.unchanged_database = self.release_of(&set.name).await?;
+        }
+        Ok(change)
+    }
+
+    async fn decide_change(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
         let history = self.own_history(&desired.release).await?;
         change::check_request(desired, self.namespace(), &history)?;
         let desired = &desired.clone().with_kept_sizes(&history).without_idle_changes(&history);

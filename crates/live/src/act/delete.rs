@@ -4,6 +4,7 @@ mod hooks;
 mod notes;
 mod returned;
 
+use futures_util::future::try_join_all;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::batch::v1::CronJob;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
@@ -20,7 +21,7 @@ use serde_json::json;
 
 use crate::act::let_go::returned_objects;
 use crate::connect::cluster::Cluster;
-use crate::connect::guard::{Guard, Removal};
+use crate::connect::guard::{Guard, Owned, Removal};
 use crate::connect::kubernetes::{of_kind, reference};
 use crate::error::{Error, Result, permitted};
 use crate::observe::inventory::Inventory;
@@ -254,12 +255,12 @@ impl Cluster {
             return Ok(());
         }
         let guard = Guard::with(&self.api, ownership.clone());
-        for object in unmarked {
-            let Some(kind) = self.api.like(object).await? else { continue };
-            let Some(owned) = guard.own_of(&kind, &object.name).await? else { continue };
-            permitted(guard.mark(&owned).await)?;
-        }
-        Ok(())
+        let mark = async |object: &Manifest| {
+            let Some(kind) = self.api.like(object).await? else { return Ok(()) };
+            let Some(owned) = guard.own_of(&kind, &object.name).await? else { return Ok(()) };
+            permitted(guard.mark(&owned).await).map(drop)
+        };
+        try_join_all(unmarked.into_iter().map(|object| mark(object)).collect::<Vec<_>>()).await.map(drop)
     }
 
     /// With `whenDeleted: Delete`, a StatefulSet owns its claims, and Kubernetes would delete them with it.
@@ -306,21 +307,28 @@ impl Cluster {
             return Ok(());
         }
         let (guard, mut deleted) = (self.options.retry(|| self.guard(release, applied, &[])).await?, Vec::new());
-        for object in objects {
-            let Some(kind) = self.api.like(object).await? else { continue };
-            match self.options.retry(|| guard.remove(&kind, &object.name)).await? {
-                Removal::Allowed(owned) if owned.object.uid() == object.uid() => {
-                    self.options.retry(|| owned.delete(params.clone())).await?;
-                    deleted.push(owned);
-                }
-                Removal::Refused(sentence) => self.options.step(&format!("  {sentence}")),
-                Removal::Allowed(_) | Removal::Gone => {}
+        // The caller decides when the scripts go.
+        let is_scripts = |object: &Manifest| !named_by_scripts(object).is_empty();
+        for group in objects.chunk_by(|one, other| is_scripts(one) == is_scripts(other)) {
+            let work: Vec<_> = group.iter().map(|object| self.delete_own(&guard, object, params)).collect();
+            deleted.extend(try_join_all(work).await?.into_iter().flatten());
+        }
+        let checks: Vec<_> = deleted.iter().map(|object| self.options.retry(|| object.check_gone())).collect();
+        try_join_all(checks).await.map(drop)
+    }
+
+    /// Returns the object if its deletion has begun.
+    async fn delete_own(&self, guard: &Guard, object: &Manifest, params: &DeleteParams) -> Result<Option<Box<Owned>>> {
+        let Some(kind) = self.api.like(object).await? else { return Ok(None) };
+        match self.options.retry(|| guard.remove(&kind, &object.name)).await? {
+            Removal::Allowed(owned) if owned.object.uid() == object.uid() => {
+                self.options.retry(|| owned.delete(params.clone())).await?;
+                return Ok(Some(owned));
             }
+            Removal::Refused(sentence) => self.options.step(&format!("  {sentence}")),
+            Removal::Allowed(_) | Removal::Gone => {}
         }
-        for object in &deleted {
-            self.options.retry(|| object.check_gone()).await?;
-        }
-        Ok(())
+        Ok(None)
     }
 }
 

@@ -95,6 +95,8 @@ impl Cluster {
         let unchanged = |error: Error| error.with_state(ReleaseState::Unchanged);
         Obstacle::check_ids(&options.allow).map_err(unchanged)?;
         let mut planning = self.begin_planning(desired).await.map_err(unchanged)?;
+        // Only the first plan may use answers that the caller has read ahead.
+        let cluster = self.without_stage();
         if let Some(unfinished) = planning.stage.unfinished(desired).await.map_err(unchanged)? {
             if let Some(number) = desired.intent.rollback_to() {
                 self.options.step(&format!("Going back to revision {number}"));
@@ -102,10 +104,10 @@ impl Cluster {
             if let ControlFlow::Break(reason) = ask(Proposal::Finish(unfinished.clone())).await {
                 return Ok(ControlFlow::Break(reason));
             }
-            if let Some(revision) = Box::pin(self.finish_first(&unfinished, desired, &mut options)).await? {
+            if let Some(revision) = Box::pin(cluster.finish_first(&unfinished, desired, &mut options)).await? {
                 return Ok(ControlFlow::Continue(Deployed { revision, change: None }));
             }
-            planning = self.begin_planning(desired).await.map_err(unchanged)?;
+            planning = cluster.begin_planning(desired).await.map_err(unchanged)?;
         }
 
         let mut change = Box::pin(planning.plan_and_check(desired, &options)).await.map_err(unchanged)?;
@@ -114,7 +116,7 @@ impl Cluster {
         if let ControlFlow::Break(reason) = ask(Proposal::Apply(Arc::clone(&change))).await {
             return Ok(ControlFlow::Break(reason));
         }
-        let revision = Box::pin(self.apply(&change)).await?;
+        let revision = Box::pin(cluster.apply(&change)).await?;
         Ok(ControlFlow::Continue(Deployed { revision, change: Some(change) }))
     }
 

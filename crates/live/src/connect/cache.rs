@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
 use rqchart::Manifest;
+use rqchart::internal::ownership::is_same;
 use rqchart::internal::views::ObjectExt as _;
 use serde_json::Value;
 use tokio::time::Instant;
@@ -34,6 +35,10 @@ impl Cache {
         !self.objects.is_empty()
     }
 
+    pub(super) fn objects(&self) -> impl Iterator<Item = &Manifest> {
+        self.objects.iter()
+    }
+
     /// Returns an object only if current metadata proves that it hasn't changed.
     pub(super) fn object(&self, metadata: &Manifest) -> Option<Manifest> {
         let version = metadata.resource_version()?;
@@ -41,7 +46,7 @@ impl Cache {
     }
 
     pub(super) fn add_object(&mut self, object: &Manifest) {
-        self.objects.retain(|it| it.uid() != object.uid());
+        self.objects.retain(|it| !is_same(it, object));
         if self.objects.len() == MAX_OBJECTS {
             self.objects.pop_front();
         }

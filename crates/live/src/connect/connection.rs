@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use tokio::sync::Semaphore;
 
 use super::cache::Cache;
 use super::kubeconfig::{self, Context};
@@ -15,6 +16,9 @@ use crate::options::Options;
 
 /// Credentials are kept at least so long, because many requests are refused at the same time.
 const MIN_AGE: Duration = Duration::from_secs(2);
+
+/// Each request under way needs a connection of its own, and so a file descriptor.
+const MAX_REQUESTS: usize = 128;
 
 pub(crate) struct Connection {
     /// `None` if the caller has brought the client.
@@ -29,6 +33,8 @@ pub(crate) struct Connection {
     /// The objects that operations have created for a moment, and haven't deleted yet.
     temporary: Mutex<Vec<Manifest>>,
     cache: Mutex<Cache>,
+    /// Limits the requests for objects that are under way.
+    pub(super) requests: Semaphore,
     /// The longest silence that the caller accepts.
     pub(crate) timeout: Duration,
 }
@@ -67,6 +73,7 @@ impl Connection {
             locks: Mutex::default(),
             temporary: Mutex::default(),
             cache: Mutex::default(),
+            requests: Semaphore::new(MAX_REQUESTS),
             timeout: options.timeout,
         }
     }

@@ -156,6 +156,11 @@ impl<'a> Gate<'a> {
         Ok(())
     }
 
+    /// Whether it is certain that no Service needs to be opened.
+    pub(crate) async fn is_unused(self) -> bool {
+        Owned::annotated::<Service>(self.api, NOTE, self.release).await.is_ok_and(|noted| noted.is_empty())
+    }
+
     /// Opens all Services.
     pub(crate) async fn open(self) -> Result<()> {
         self.open_up_to(Reason::AwaitingData).await.map(drop)

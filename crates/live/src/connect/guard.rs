@@ -231,6 +231,12 @@ impl Owned {
         self.kind.patch(&self.object.name, patch).await.map(drop)
     }
 
+    /// Replaces keys of a Secret, and returns it. Fails if it has changed since it was read.
+    pub(crate) async fn replace_data(&self, data: &Value) -> Result<Manifest> {
+        let patch = json!({ "metadata": { "resourceVersion": self.object.resource_version() }, "data": data });
+        self.kind.patch(&self.object.name, &patch).await
+    }
+
     /// Adds an ephemeral container to a pod.
     pub(crate) async fn add_container(&self, container: Value) -> Result<()> {
         self.kind.add_container(&self.object.name, container).await

@@ -9,25 +9,23 @@ mod journal;
 mod kind;
 mod migration;
 mod secret;
+mod storage;
 mod stored;
 pub(crate) mod versions;
 pub(crate) mod way_back;
 
-use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
-use kube::api::DeleteParams;
 use rqchart::Manifest;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::Hook;
-use rqchart::internal::views::{ObjectExt as _, ObjectView};
+use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::settings::DnsLabel;
 use serde::Serialize;
 use serde_json::Value;
 
 use crate::connect::cluster::Cluster;
-use crate::connect::guard::Guard;
-use crate::connect::kubernetes::{Api, MANAGER, manifest, runs_rqlite};
+use crate::connect::kubernetes::{Api, manifest, runs_rqlite};
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use application::{ApplicationRecord, applied_application};
@@ -37,11 +35,9 @@ pub(crate) use journal::{DeletionProgress, FirstBackup, Journal, LeftOut, Task};
 pub(crate) use kind::{Repair, Revert, RunKind, RunPhase};
 pub(crate) use rqchart::internal::ownership::REVISION_OF as LABEL;
 pub(crate) use secret::{is_part, secret_name};
-use way_back::WayBack;
+pub(crate) use storage::{save, surplus};
 
 pub(crate) const PRE_DELETE: &str = "pre-delete";
-/// How many revisions are kept.
-const KEPT: usize = 10;
 
 /// One run of `apply` or `rollback` that has changed a release. `Debug` doesn't show its values.
 #[derive(Clone, PartialEq)]
@@ -334,24 +330,6 @@ pub(crate) fn originals(secrets: &[&Manifest]) -> Vec<(String, Vec<Manifest>)> {
     revisions.iter().filter_map(|it| Some((it.copied_from.clone()?, it.objects()))).collect()
 }
 
-pub(crate) async fn save(api: &Api, release: &str, revision: &Revision) -> Result<()> {
-    let secret::Packed { secret, parts } = secret::write(release, revision)?;
-    // The parts come first, so that a revision is always whole.
-    try_join_all(parts.iter().map(|part| save_part(api, part))).await?;
-    let saved = Guard::without_sets(api, release, &[]).apply(&api.all::<Secret>(), MANAGER, &secret).await?;
-    api.remember(&saved.object);
-    Ok(())
-}
-
-/// The name of a part has its checksum, so one that exists needn't be sent again.
-async fn save_part(api: &Api, part: &Value) -> Result<()> {
-    let secrets = api.without_stage().all::<Secret>();
-    if !secrets.exists(ObjectView(part).name()).await? {
-        api.remember(&secrets.create(part).await?);
-    }
-    Ok(())
-}
-
 pub(super) async fn secrets_of(api: &Api, release: &str) -> Result<Vec<Manifest>> {
     api.all::<Secret>().list_large(&format!("{LABEL}={release}")).await
 }
@@ -382,59 +360,6 @@ impl Cluster {
         }
         secrets_of(&self.api, release).await
     }
-
-    pub(crate) async fn save_revision(&self, release: &str, revision: &Revision) -> Result<()> {
-        self.options.retry(|| save(&self.api, release, revision)).await
-    }
-
-    pub(crate) async fn delete_revision(&self, release: &str, name: &str) -> Result<()> {
-        match Guard::without_sets(&self.api, release, &[]).own::<Secret>(name).await? {
-            Some(secret) => secret.delete(DeleteParams::background()).await,
-            None => Ok(()),
-        }
-    }
-
-    /// Fails if a revision couldn't be stored, with the room that its journal needs later.
-    pub(crate) async fn try_revision(&self, release: &str, revision: &Revision, has_namespace: bool) -> Result<()> {
-        let secret = secret::write_with_room(release, revision)?.secret;
-        if has_namespace {
-            self.api.all::<Secret>().dry_run().apply(MANAGER, &secret_name(release, revision.number), &secret).await?;
-        }
-        Ok(())
-    }
-
-    pub(crate) async fn prune_revisions(&self, release: &str) -> Result<()> {
-        let stage = self.stage();
-        let names: Vec<_> =
-            surplus(&stage.history(release).await?).into_iter().map(|number| secret_name(release, number)).collect();
-        let guard = Guard::without_sets(&self.api, release, &[]);
-        let (surplus, kept): (Vec<_>, Vec<_>) =
-            stage.revision_secrets(release).await?.into_iter().partition(|secret| names.contains(&secret.name));
-        let unused_parts = secret::unused_parts(&kept).cloned();
-        for secret in surplus.into_iter().chain(unused_parts).collect::<Vec<_>>() {
-            guard.own_listed::<Secret>(secret)?.delete(DeleteParams::background()).await?;
-        }
-        Ok(())
-    }
-}
-
-/// Returns the revisions to delete. Those that the next command may need stay, however many runs have failed since.
-fn surplus(history: &[Revision]) -> Vec<u32> {
-    if history.len() <= KEPT {
-        return Vec::new();
-    }
-    let way_back = WayBack::read(history);
-    let needed = [
-        last_success(history),
-        applied_application(history),
-        last_working_database(history),
-        way_back.target(),
-        way_back.newest_attempt(),
-    ];
-    let needed = needed.map(|found| found.map(|it| it.number));
-    let is_needed = |number| needed.contains(&Some(number)) || rollback_target(history) == Some(number);
-    let numbers = history.iter().map(|revision| revision.number).filter(|number| !is_needed(*number));
-    numbers.take(history.len().saturating_sub(KEPT)).collect()
 }
 
 #[cfg(test)]
@@ -461,17 +386,4 @@ pub(crate) fn examples(statuses: &[RevisionStatus]) -> Vec<Revision> {
         copied_from: None,
     };
     (1..).zip(statuses).map(revision).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::RevisionStatus::{Failed, Succeeded};
-    use super::*;
-
-    #[test]
-    fn ten_revisions_stay_with_the_last_success_among_them() {
-        assert_eq!(surplus(&examples(&[Succeeded; 10])), [0; 0]);
-        assert_eq!(surplus(&examples(&[Succeeded; 12])), [1, 2]);
-        assert_eq!(surplus(&examples(&[[Succeeded; 2].as_slice(), &[Failed; 10]].concat())), [1, 3]);
-    }
 }

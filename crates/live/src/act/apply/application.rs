@@ -1,6 +1,7 @@
 //! Runs the second part of a run, when the database works and clients reach it. Each step moves the
 //! [record of the application](crate::observe::revision::application) on.
 
+use futures_util::FutureExt as _;
 use rqchart::Manifest;
 use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::Hook;
@@ -20,11 +21,8 @@ use crate::observe::revision::{LeftOut, Revision, RevisionStatus, RunPhase};
 impl Run<'_> {
     /// Runs the remaining steps, and ends the run.
     pub(super) async fn finish_application(mut self) -> Result<Revision> {
-        if let Err(error) = Box::pin(self.run_application()).await {
+        if let Err(error) = Box::pin(self.run_and_observe_database()).await {
             return Err(Box::pin(self.fail_application(error)).await);
-        }
-        if self.journal.kind.leaves_database() {
-            self.revision.stranded_pods.extend(Box::pin(self.cluster.database_trouble(&self.objects())).await);
         }
         if let Some(error) = self.left_out() {
             let again = self.attempt().repetition(&self.cluster.commands(self.release));
@@ -33,6 +31,25 @@ impl Run<'_> {
         }
         self.end(RevisionStatus::Succeeded).await?;
         Ok(Revision { reminders: self.journal.reminders, ..self.revision })
+    }
+
+    /// Runs the remaining steps. If no step has waited for the database, this notes what is wrong with it at the end.
+    async fn run_and_observe_database(&mut self) -> Result<()> {
+        if !self.journal.kind.leaves_database() {
+            return self.run_application().await;
+        }
+        let (cluster, objects) = (self.cluster, self.objects());
+        let observation = Box::pin(cluster.database_trouble(&objects, self.unchanged_database));
+        // Steps that wait for nothing end about as soon as the observation.
+        let is_brief = self.journal.remaining().all(|it| matches!(it, Action::Check { .. } | Action::Apply { .. }));
+        let trouble = if is_brief {
+            tokio::try_join!(self.run_application(), observation.map(Ok))?.1
+        } else {
+            self.run_application().await?;
+            observation.await
+        };
+        self.revision.stranded_pods.extend(trouble);
+        Ok(())
     }
 
     /// Names the objects that going back has skipped.

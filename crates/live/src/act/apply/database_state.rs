@@ -9,6 +9,7 @@ use rqchart::internal::views::ObjectExt as _;
 use super::preflight::check_members;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::runs_rqlite;
+use crate::connect::release::Release;
 use crate::error::{Error, Result, answered};
 use crate::judge::quorum::check_quorum;
 use crate::observe::client_load::has_lasting_transaction;
@@ -52,13 +53,16 @@ impl Cluster {
         Ok(answered(self.options.retry_for(ELECTION, check).await)?.err())
     }
 
-    /// Returns the first problem of the database.
-    pub(super) async fn database_trouble(&self, objects: &[Manifest]) -> Option<String> {
+    /// Returns the first problem of the database. A `known` one needn't be looked for.
+    pub(super) async fn database_trouble(&self, objects: &[Manifest], known: Option<&Release>) -> Option<String> {
         let check = || async {
             let current = self.observe_database(objects).await?;
             current.map_or(Ok(()), |current| check_members(&current.seen, objects))
         };
-        check().await.err()?;
+        match known {
+            Some(release) => release.observe_settled().await.and_then(|it| check_members(&it.seen, objects)).err()?,
+            None => check().await.err()?,
+        };
         tokio::time::sleep(CATCHING_UP).await;
         check().await.err().map(|error| error.reason().to_owned())
     }

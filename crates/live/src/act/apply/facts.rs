@@ -3,8 +3,8 @@
 use std::convert::identity;
 use std::time::Duration;
 
-use futures_util::future::try_join_all;
-use k8s_openapi::api::core::v1::{PersistentVolume, Secret};
+use futures_util::future::{join_all, try_join_all};
+use k8s_openapi::api::core::v1::{Namespace, PersistentVolume, Secret};
 use k8s_openapi::api::storage::v1::StorageClass;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
@@ -14,10 +14,12 @@ use rqchart::internal::parts::Hook;
 use rqchart::internal::plan::inventory::{needs_classes, needs_volumes};
 use rqchart::internal::plan::scripts_of;
 use rqchart::internal::views::ObjectExt as _;
+use rqchart_core::settings::DnsLabel;
 
 use super::{optional, takeover};
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{has_init_sql, of_kind, runs_rqlite};
+use crate::connect::kubernetes::{MANAGER, has_init_sql, of_kind, runs_rqlite};
+use crate::connect::sent_object::for_server;
 use crate::error::{Result, answered, permitted};
 use crate::judge::change::facts::{Data, Facts, SecretFacts, Start};
 use crate::judge::change::{ApplyOptions, Desired, backups, others, reinstall};
@@ -35,9 +37,37 @@ const PATIENCE: Duration = Duration::from_secs(10);
 const EMPTY_BYTES: u64 = 4096;
 
 impl Cluster {
-    /// Returns a stage that has the answers to most requests of a plan. They need only one round trip this way.
-    pub(super) async fn read_ahead(&self, desired: &Desired) -> Self {
+    /// Returns a stage that has the answers to those requests of a plan that depend only on the release's name.
+    ///
+    /// These requests also open the connections that the later ones need. Read the stored values from the stage, and then call [`deploy_with`](Self::deploy_with) on it. Its later stages ask again.
+    pub(crate) async fn read_ahead_for(&self, release: &str) -> Self {
         let stage = self.stage();
+        if DnsLabel::new(release).is_some() {
+            _ = tokio::join!(
+                stage.version(),
+                stage.api.get::<Namespace>(self.namespace()),
+                stage.api.list::<StorageClass>(""),
+                stage.review_permissions_ahead(),
+                Box::pin(stage.read_inventory_ahead(release, &[]))
+            );
+        }
+        stage
+    }
+
+    /// Returns a stage that has the answers to most requests of a plan. They need only one round trip this way.
+    ///
+    /// `history` need not be current. It only predicts which objects change, and so need a dry run.
+    pub(super) async fn read_ahead(&self, desired: &Desired, history: impl Future<Output = Vec<Revision>>) -> Self {
+        let stage = self.stage();
+        let dry_runs = async {
+            let applied = history.await.last().map_or_default(Revision::objects);
+            let is_changed = |new: &&Manifest| applied.iter().any(|old| is_same(old, new) && old.object != new.object);
+            let changed: Vec<_> = desired.objects.iter().filter(is_changed).map(|new| stage.try_apply(new)).collect();
+            join_all(changed).await
+        };
+        let generated = generated_secrets::find(&desired.objects);
+        let names = generated.iter().map(|secret| secret.name.as_str()).chain(users_secret(&desired.objects));
+        let secrets = join_all(names.map(|name| stage.api.get::<Secret>(name)).collect::<Vec<_>>());
         let classes = async {
             if needs_classes(&desired.objects) {
                 _ = stage.api.list::<StorageClass>("").await;
@@ -47,9 +77,17 @@ impl Cluster {
             stage.revision_secrets(&desired.release),
             stage.version(),
             Box::pin(stage.read_inventory_ahead(&desired.release, &desired.objects)),
-            classes
+            classes,
+            Box::pin(secrets),
+            Box::pin(dry_runs)
         );
         stage
+    }
+
+    async fn try_apply(&self, object: &Manifest) {
+        if let Ok(Some(kind)) = self.api.like(object).await {
+            _ = kind.dry_run().apply(MANAGER, &object.name, &for_server(object)).await;
+        }
     }
 
     pub(super) async fn gather_facts(
@@ -111,11 +149,10 @@ impl Cluster {
 
     async fn read_secrets(&self, desired: &Desired, planned: &[Manifest]) -> Result<SecretFacts> {
         let mut facts = SecretFacts::default();
-        for secret in generated_secrets::find(planned) {
-            if self.api.get::<Secret>(&secret.name).await?.is_none() {
-                facts.missing.push(secret);
-            }
-        }
+        let generated = generated_secrets::find(planned);
+        let found = try_join_all(generated.iter().map(|secret| self.api.get::<Secret>(&secret.name))).await?;
+        facts.missing =
+            generated.into_iter().zip(found).filter_map(|(secret, live)| live.is_none().then_some(secret)).collect();
         let Some(name) = users_secret(planned) else { return Ok(facts) };
         let live = permitted(self.api.get::<Secret>(name).await)?.flatten();
         let rendered = of_kind(planned, "Secret").into_iter().find(|secret| secret.name == name);

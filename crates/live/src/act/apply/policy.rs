@@ -38,7 +38,7 @@ impl Run<'_> {
                 continue;
             }
             let (guard, sent) = (self.guard_with_neighbours().await?, for_server(&policy));
-            self.cluster.options.retry(|| self.apply_object(&guard, &policy, &sent)).await?;
+            self.cluster.options.retry(|| self.apply_object(&self.cluster.api, &guard, &policy, &sent)).await?;
         }
         Ok(())
     }

@@ -20,7 +20,8 @@ use crate::error::{Error, ReleaseState, Result};
 use crate::judge::change::ApplyOptions;
 use crate::observe::gather::LiveObservation;
 use crate::observe::observation::Observation;
-use crate::observe::revision::{Journal, Revision, RevisionStatus};
+use crate::observe::revision::application::applied_application;
+use crate::observe::revision::{Journal, Revision, RevisionStatus, last_success, last_working_database, surplus};
 use crate::observe::schema;
 
 pub(super) struct Run<'a> {
@@ -33,6 +34,8 @@ pub(super) struct Run<'a> {
     pub(super) backed_up: Option<(Release, Position)>,
     /// The revisions before this one.
     pub(super) earlier: Vec<Revision>,
+    /// See [`Change::unchanged_database`](crate::Change::unchanged_database).
+    pub(super) unchanged_database: Option<&'a Release>,
     is_stored: bool,
     /// Whether an earlier process has begun the run, so that its preflight checks are old.
     pub(super) is_resumed: bool,
@@ -57,6 +60,7 @@ impl<'a> Run<'a> {
             journal,
             backed_up: None,
             earlier,
+            unchanged_database: None,
             is_stored: false,
             is_resumed: false,
             unready: Vec::new(),
@@ -189,7 +193,9 @@ impl<'a> Run<'a> {
                 self.leave_backed_up_state().await?;
             }
             if self.journal.before.is_none() && (self.is_stored || changes_cluster || is_of_application) {
-                self.journal.before = Some(self.cluster.options.retry(|| self.uids()).await?);
+                let needs_uids = step.actions.iter().any(deletes_objects);
+                let uids = if needs_uids { self.cluster.options.retry(|| self.uids()).await? } else { Vec::new() };
+                self.journal.before = Some(uids);
                 self.save_revision().await?;
             }
             for action in &step.actions {
@@ -265,9 +271,13 @@ impl<'a> Run<'a> {
         Ok(sets.iter().chain(related).map(|object| object.uid().to_owned()).collect())
     }
 
-    pub(super) async fn save_revision(&mut self) -> Result<()> {
+    fn current_revision(&self) -> Revision {
         let journal = (self.revision.status != RevisionStatus::Succeeded).then(|| self.journal.clone());
-        self.cluster.save_revision(self.release, &Revision { journal, ..self.revision.clone() }).await?;
+        Revision { journal, ..self.revision.clone() }
+    }
+
+    pub(super) async fn save_revision(&mut self) -> Result<()> {
+        self.cluster.save_revision(self.release, &self.current_revision()).await?;
         self.is_stored = true;
         let last_run = self.earlier.iter_mut().rfind(|revision| !revision.is_inherited());
         if let Some(replaced) = last_run.filter(|last| last.status == RevisionStatus::Unfinished) {
@@ -281,8 +291,16 @@ impl<'a> Run<'a> {
 
     pub(super) async fn end(&mut self, status: RevisionStatus) -> Result<()> {
         self.revision.status = status;
-        self.save_revision().await?;
-        _ = self.cluster.prune_revisions(self.release).await; // the next run tries again
+        let (cluster, release, earlier) = (self.cluster, self.release, &self.earlier);
+        // These are needed until the end of this run is stored.
+        let needed = [last_success(earlier), applied_application(earlier), last_working_database(earlier)];
+        let is_needed = |number: &u32| needed.iter().flatten().any(|it| it.number == *number);
+        let history = [earlier.as_slice(), &[self.current_revision()]].concat();
+        let (later, now): (Vec<_>, Vec<_>) = surplus(&history).into_iter().partition(is_needed);
+        // If pruning fails, the next run tries again.
+        tokio::join!(self.save_revision(), cluster.prune_revisions(release, &now)).0?;
+        _ = cluster.prune_revisions(release, &later).await;
+        _ = cluster.prune_parts(release).await;
         Ok(())
     }
 
@@ -350,4 +368,16 @@ impl<'a> Run<'a> {
     pub(super) async fn wait_until(&self, set: &str, check: impl Fn(&Observation) -> Result<()>) -> Result<()> {
         self.cluster.options.retry(|| async { check(&self.observe(set).await?.seen) }).await
     }
+}
+
+/// Whether an action must tell the objects that it deletes from their successors: see [`Run::is_original`].
+fn deletes_objects(action: &Action) -> bool {
+    matches!(
+        action,
+        Action::Delete { .. }
+            | Action::DeleteClaims { .. }
+            | Action::OrphanPods { .. }
+            | Action::ReplacePod { .. }
+            | Action::ReplacePods { .. }
+    )
 }

@@ -106,11 +106,10 @@ impl Cluster {
         claims: &[Manifest],
         warnings: &mut Vec<String>,
     ) -> Result<Infrastructure> {
-        let Some(nodes) = optional("nodes", self.api.list::<Node>("").await, warnings)? else {
-            return Ok(Infrastructure::default());
-        };
         let names: Vec<_> = claims.iter().filter_map(|claim| claim.as_claim().volume_name()).collect();
-        let volumes = try_join_all(names.iter().map(|name| self.api.get::<PersistentVolume>(name))).await;
+        let volumes = try_join_all(names.iter().map(|name| self.api.get::<PersistentVolume>(name)));
+        let (nodes, volumes) = tokio::join!(self.api.list::<Node>(""), volumes);
+        let Some(nodes) = optional("nodes", nodes, warnings)? else { return Ok(Infrastructure::default()) };
         let volumes = optional("the zones and nodes of volumes", volumes, warnings)?.unwrap_or_default();
         Ok(Infrastructure { nodes: Some(nodes), volumes: volumes.into_iter().flatten().collect() })
     }

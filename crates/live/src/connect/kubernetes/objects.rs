@@ -132,6 +132,11 @@ impl Api {
         self.connection.cache().add_object(object);
     }
 
+    /// Returns the kept objects of the namespace that pass a test. They may have changed since, or be gone.
+    pub(crate) fn remembered(&self, test: impl Fn(&Manifest) -> bool) -> Vec<Manifest> {
+        self.connection.cache().objects().filter(|it| it.namespace == self.namespace && test(it)).cloned().collect()
+    }
+
     /// Returns `None` if there is no such object.
     async fn send(&self, rule: RbacRule<'_>, request: Built) -> Result<Option<Value>> {
         let send = |client: kube::Client, request| async move {
@@ -141,7 +146,10 @@ impl Api {
             }
         };
         let shared = request.as_ref().ok().and_then(|request| self.shared_answer(request));
-        let call = Box::pin(self.call((rule, Tries::Many), request, send));
+        let call = Box::pin(async {
+            let _permit = self.connection.requests.acquire().await;
+            self.call((rule, Tries::Many), request, send).await
+        });
         match shared {
             Some(answer) => answer.get_or_init(|| call).await.clone(),
             None => call.await,

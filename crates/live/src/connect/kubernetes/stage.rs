@@ -12,8 +12,8 @@ use super::Api;
 use super::calls::Request;
 use crate::error::Result;
 
-/// The URL of a read, and the format that it asks for.
-type Read = (String, Option<HeaderValue>);
+/// The URL of a request that changes nothing, the format that it asks for, and its body.
+type Read = (String, Option<HeaderValue>, Vec<u8>);
 type Answer = Arc<OnceCell<Result<Option<Value>>>>;
 
 #[derive(Default)]
@@ -36,13 +36,15 @@ impl Api {
         self.shared_answer(request).is_some_and(|answer| answer.initialized())
     }
 
-    /// Returns the place for the answer to a request, if that is a read in a stage.
+    /// Returns the place for the answer to a request, if a stage sends it, and it changes nothing.
     pub(super) fn shared_answer(&self, request: &Request) -> Option<Answer> {
-        if request.method() != Method::GET {
+        let is_dry_run = request.uri().query().is_some_and(|query| query.split('&').any(|it| it == "dryRun=All"));
+        let is_review = request.uri().path().ends_with("/selfsubjectaccessreviews");
+        if request.method() != Method::GET && !is_dry_run && !is_review {
             return None;
         }
         let mut answers = self.stage.as_ref()?.0.lock().expect("no holder panics");
-        let read = (request.uri().to_string(), request.headers().get(ACCEPT).cloned());
+        let read = (request.uri().to_string(), request.headers().get(ACCEPT).cloned(), request.body().clone());
         Some(Arc::clone(answers.entry(read).or_default()))
     }
 }

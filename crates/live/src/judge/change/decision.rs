@@ -21,6 +21,7 @@ use super::ids::{BACKUP_NOT_LOADED, UPLOAD_LOST};
 use super::options::ApplyOptions;
 use crate::connect::activity::Holder;
 use crate::connect::kubernetes::{of_kind, ordinal};
+use crate::connect::release::Release;
 use crate::error::{Error, Obstacle, Result};
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::owner::Owner;
@@ -50,6 +51,8 @@ pub struct Change {
     /// The revision to store first: see [`inherited`](super::inherited).
     pub(crate) inherited: Option<Revision>,
     pub(crate) found: Inventory,
+    /// The database, if none of its objects changes. Then nobody has to look for it again.
+    pub(crate) unchanged_database: Option<Release>,
     /// Whether it takes objects from another tool.
     pub(super) takes_over: bool,
     /// The objects to delete first: see [`reinstall`](super::reinstall).
@@ -86,6 +89,7 @@ impl Change {
             history: facts.history,
             inherited: None,
             found: facts.found,
+            unchanged_database: None,
             takes_over: !facts.take_over.taken.is_empty(),
             leftovers: Vec::new(),
             kept: facts.kept,
@@ -197,6 +201,10 @@ impl Change {
     /// Returns the failed preflight checks that the options allow.
     pub(crate) fn allowed_obstacles(&self) -> &[Obstacle] {
         &self.allowed
+    }
+
+    pub(crate) fn unchanged_database(&self) -> Option<&Release> {
+        self.unchanged_database.as_ref()
     }
 
     /// Returns the generated Secrets that it creates.

@@ -35,7 +35,9 @@ pub(crate) fn leave_alone(
     // Two releases that run already may have the same extra object. Neither takes it from the other.
     found.foreign.retain(|(live, standing)| {
         let is_shared = |new: &Manifest| is_same(new, live) && differs_only_in_metadata(live, new);
-        let may_share = matches!(standing, Standing::Foreign(_)) && ownership.may_have_applied(live);
+        let may_share = matches!(standing, Standing::Foreign(_))
+            && ownership.may_have_applied(live)
+            && !ownership.belongs_to_tool(live);
         let Some(at) = planned.iter().position(is_shared).filter(|_| may_share) else { return true };
         planned.remove(at);
         warnings.push(format!("{} is left as it is, because {standing}", ownership.describe(live)));

@@ -64,6 +64,11 @@ fn part_names(secret: &Manifest) -> Vec<String> {
     String::from_utf8_lossy(&secret.data_entry(PARTS).unwrap_or_default()).lines().map(str::to_owned).collect()
 }
 
+/// Returns the data of a revision's Secret as a JSON merge patch.
+pub(super) fn data_patch(secret: &Value) -> Value {
+    json!({ KEY: secret["data"][KEY], PARTS: secret["data"][PARTS] })
+}
+
 pub(super) fn write(release: &str, revision: &Revision) -> Result<Packed> {
     write_within(release, revision, MAX_STORED)
 }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use futures_util::FutureExt as _;
+use futures_util::future::join_all;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
@@ -20,11 +21,12 @@ use crate::act::apply::run::Run;
 use crate::act::apply::{lingering_fields, removed_fields, takeover};
 use crate::connect::gate::is_for_clients;
 use crate::connect::guard::Guard;
-use crate::connect::kubernetes::{MANAGER, Objects, of_kind, reference, runs_rqlite};
+use crate::connect::kubernetes::{Api, MANAGER, Objects, of_kind, reference, runs_rqlite};
 use crate::connect::sent_object::for_server;
 use crate::error::{Error, Result};
 use crate::judge::change::{during_repair, others};
 use crate::judge::workloads::is_paused_by_others;
+use crate::observe::inventory;
 use crate::observe::release_objects::was_applied_as;
 use crate::observe::workloads::SeenWorkload;
 
@@ -56,26 +58,29 @@ impl Run<'_> {
                 self.wait_before_restart(&live, count).await?;
             }
         }
-        let guard = self.guard_with_neighbours().await?;
+        // The objects are read all at once.
+        let stage = self.cluster.stage();
+        let (guard, _) = tokio::join!(self.guard_with_neighbours(), inventory::named(&stage.api, &objects));
+        let guard = guard?;
         let (sets, gate) = (self.databases(), self.cluster.gate(self.release));
         let closure = match self.closure() {
             Some(reason) => gate.services_if_closable(&sets).await?.map(|_| reason),
             None => None,
         };
-        for object in &objects {
+        let apply = async |object: &Manifest| {
             // An apply replaces the whole selector of a Service.
             let mut sent = for_server(object);
             if let Some(reason) = closure.filter(|_| is_for_clients(object, &sets)) {
                 gate.close_in(&mut sent, reason);
             }
             self.keep_clients(object, &mut sent).await?;
-            let apply = || self.cluster.options.retry(|| self.apply_object(&guard, object, &sent));
-            let mut applied = apply().await;
-            if applied.is_err() && self.objects().iter().any(|it| defines(it, object)) {
-                tokio::time::sleep(NEW_DEFINITION).await;
-                applied = apply().await;
-            }
-            applied.map_err(|error| error.after(&reference(object)))?;
+            let applied = self.apply_with_retries(&stage.api, &guard, object, &sent).await;
+            applied.map_err(|error| error.after(&reference(object)))
+        };
+        // Only the kinds have an order. Each request ends before a failure is reported, so none arrives during a revert.
+        for of_kind in objects.chunk_by(|one, other| one.kind == other.kind) {
+            let work: Vec<_> = of_kind.iter().map(|object| apply(object).boxed()).collect();
+            join_all(work).await.into_iter().collect::<Result<()>>()?;
         }
         for set in Parts::read(&self.objects()).application {
             if set.is_kind("StatefulSet") && objects.contains(set) {
@@ -83,6 +88,20 @@ impl Run<'_> {
             }
         }
         Ok(())
+    }
+
+    /// The first try takes the live object from a `stage`.
+    async fn apply_with_retries(&self, stage: &Api, guard: &Guard, object: &Manifest, sent: &Value) -> Result<()> {
+        if self.apply_object(stage, guard, object, sent).await.is_ok() {
+            return Ok(());
+        }
+        let apply = || self.cluster.options.retry(|| self.apply_object(&self.cluster.api, guard, object, sent));
+        let applied = apply().await;
+        if applied.is_err() && self.objects().iter().any(|it| defines(it, object)) {
+            tokio::time::sleep(NEW_DEFINITION).await;
+            return apply().await;
+        }
+        applied
     }
 
     async fn leave_out_missing_kinds(&mut self, objects: &[Manifest]) -> Result<()> {
@@ -118,8 +137,10 @@ impl Run<'_> {
         self.journal.kept.iter().find(|kept| object.is_kind("StatefulSet") && ObjectView(kept).name() == object.name)
     }
 
+    /// `reader` reads the live object, and can be a stage.
     pub(in crate::act::apply) async fn apply_object(
         &self,
+        reader: &Api,
         guard: &Guard,
         object: &Manifest,
         sent: &Value,
@@ -127,7 +148,7 @@ impl Run<'_> {
         // Its CustomResourceDefinition may have been applied a moment ago.
         let objects =
             self.cluster.api.like(object).await?.ok_or_else(|| Error::failed("the cluster doesn't have this kind"))?;
-        let mut live = objects.get(&object.name).await?;
+        let mut live = inventory::named(reader, std::slice::from_ref(object)).await?.pop();
         let is_new = live.is_none();
         let is_foreign = |live: &&Manifest| matches!(guard.ownership.judge(live), Standing::Foreign(_));
         if live.as_ref().filter(is_foreign).is_some_and(|live| others::differs_only_in_metadata(live, object)) {

@@ -16,7 +16,7 @@ impl Run<'_> {
         let copy = self.journal.temporary().into_iter().rfind(|copy| copy.is_named_by(temporary));
         let copy = copy.ok_or_else(|| Error::refused(format!("the revision lacks {temporary}")))?;
         let (guard, sent) = (self.guard_with_neighbours().await?, for_server(&copy));
-        let applied = self.cluster.options.retry(|| self.apply_object(&guard, &copy, &sent)).await;
+        let applied = self.cluster.options.retry(|| self.apply_object(&self.cluster.api, &guard, &copy, &sent)).await;
         applied.map_err(|error| error.after(&temporary.to_string()))?;
 
         let Err(failure) = only_waiting(self.cluster.wait_for_workloads(slice::from_ref(&copy), &self.objects())).await

@@ -2,6 +2,7 @@
 //!
 //! The request comes from the user and not from the controller, so a refusal can be wrong, and can be allowed.
 
+use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::{Namespace, PersistentVolumeClaim, Pod, ServiceAccount};
 use rqchart::Manifest;
 use rqchart::internal::objects::ManifestExt as _;
@@ -33,6 +34,7 @@ impl Cluster {
             Some(None) => return Ok(found),
             namespace => namespace.flatten(),
         };
+        let mut helpers = Vec::new();
         for object in
             change.desired.objects.iter().filter(|object| change.change_of(object).is_some()).collect::<Vec<_>>()
         {
@@ -45,16 +47,21 @@ impl Cluster {
                     found.warnings.extend(namespace.as_ref().and_then(|it| user_outside_range(it, object)));
                 }
             } else if let Some(template) = object.pod_template().filter(|_| !object.is_extra()) {
-                let refusal = self.try_pod(helper_pod(object, template)).await?.err().filter(is_policy);
-                let warning = refusal.map(|error| format!("the pods of {} won't start: {error}", reference(object)));
-                found.warnings.extend(warning);
+                helpers.push(self.warn_of_pods(object, template));
             }
         }
+        found.warnings.extend(try_join_all(helpers).await?.into_iter().flatten());
         self.check_quotas(&demand, &mut found).await?;
         for (message, _) in std::mem::take(&mut found.over_quota) {
             found.add(QUOTA, message);
         }
         Ok(found)
+    }
+
+    /// Returns a warning if a policy refuses the pods of a workload.
+    async fn warn_of_pods(&self, workload: &Manifest, template: &Value) -> Result<Option<String>> {
+        let refusal = self.try_pod(helper_pod(workload, template)).await?.err().filter(is_policy);
+        Ok(refusal.map(|error| format!("the pods of {} won't start: {error}", reference(workload))))
     }
 
     async fn try_pods(&self, change: &Change, set: &Manifest, demand: &mut Demand, found: &mut Report) -> Result<()> {
@@ -74,8 +81,9 @@ impl Cluster {
 
     /// The inner result is the server's verdict.
     async fn try_pod(&self, mut pod: Value) -> Result<Result<Manifest>> {
-        let account = PodView(&pod).service_account().unwrap_or("default");
-        if matches!(self.api.get::<ServiceAccount>(account).await, Ok(None)) {
+        if let Some(account) = PodView(&pod).service_account()
+            && matches!(self.api.get::<ServiceAccount>(account).await, Ok(None))
+        {
             pod["spec"]["serviceAccountName"] = json!("default"); // the release's own doesn't exist yet
         }
         answered(self.api.all::<Pod>().dry_run().create(&pod).await)

@@ -30,7 +30,8 @@ impl Cluster {
             found.add(MISSING_NAMESPACE, message);
         }
         let changed = objects.iter().filter(|object| change.change_of(object).is_some()).collect::<Vec<_>>();
-        let refusals = try_join_all(changed.iter().map(|it| self.try_object(change, it, has_namespace))).await?;
+        let refusals = try_join_all(changed.iter().map(|it| self.try_object(change, it, has_namespace)));
+        let (refusals, unstored) = tokio::try_join!(refusals, Box::pin(self.try_revisions(change, has_namespace)))?;
         for (object, refusal) in changed.iter().zip(refusals) {
             let Some(reason) = refusal else { continue };
             if change.desired.intent.is_rollback() && self.api.like(object).await?.is_none() {
@@ -49,15 +50,21 @@ impl Cluster {
                 found.add(REJECTED, error.to_string());
             }
         }
-        if !change.plan.steps.is_empty() || change.history.is_empty() {
-            for revision in change.inherited.iter().chain([&change.revision()]) {
-                let stored = answered(self.try_revision(&change.desired.release, revision, has_namespace).await)?;
-                if let Some(error) = stored.err().filter(|error| !error.is_missing_permission()) {
-                    found.add(REJECTED, format!("the revision can't be stored: {error}"));
-                }
-            }
+        if let Some(error) = unstored.filter(|error| !error.is_missing_permission()) {
+            found.add(REJECTED, format!("the revision can't be stored: {error}"));
         }
         Ok(found)
+    }
+
+    /// Returns why a revision of the change can't be stored.
+    async fn try_revisions(&self, change: &Change, has_namespace: bool) -> Result<Option<Error>> {
+        if change.plan.steps.is_empty() && !change.history.is_empty() {
+            return Ok(None);
+        }
+        let revision = change.revision();
+        let revisions = change.inherited.iter().chain([&revision]);
+        let work: Vec<_> = revisions.map(|it| self.try_revision(&change.desired.release, it, has_namespace)).collect();
+        Ok(answered(try_join_all(work).await)?.err())
     }
 
     /// Returns why the server refuses an object.

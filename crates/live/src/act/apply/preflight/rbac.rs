@@ -35,6 +35,15 @@ impl ResourceAttributes {
 }
 
 impl Cluster {
+    /// Asks for the permissions that each change of objects needs. Call this on a stage, which keeps the answers.
+    pub(in crate::act::apply) async fn review_permissions_ahead(&self) {
+        let mut needed = basic_permissions();
+        let kinds = ["StatefulSet", "Service", "ConfigMap", "ServiceAccount"];
+        needed.extend(kinds.into_iter().filter_map(|kind| ResourceAttributes::for_kind(kind, "patch")));
+        needed.insert(ResourceAttributes::new("", "pods", "delete"));
+        _ = try_join_all(needed.iter().map(|it| self.api.is_allowed(it.group, &it.resource, it.verb))).await;
+    }
+
     pub(super) async fn check_rbac(&self, change: &Change) -> Result<Report> {
         let needed = permissions(change);
         let reviews = try_join_all(needed.iter().map(|it| self.api.is_allowed(it.group, &it.resource, it.verb)));
@@ -49,12 +58,17 @@ impl Cluster {
     }
 }
 
-fn permissions(change: &Change) -> BTreeSet<ResourceAttributes> {
+fn basic_permissions() -> BTreeSet<ResourceAttributes> {
     let mut needed = BTreeSet::from([ResourceAttributes::new("", "pods/portforward", "get")]);
     for verb in ["create", "patch"] {
         needed.insert(ResourceAttributes::new("coordination.k8s.io", "leases", verb));
         needed.insert(ResourceAttributes::new("", "secrets", verb));
     }
+    needed
+}
+
+fn permissions(change: &Change) -> BTreeSet<ResourceAttributes> {
+    let mut needed = basic_permissions();
     if change.kind.works_during_outage() && change.found.pods.iter().any(ObjectExt::is_terminating) {
         needed.insert(ResourceAttributes::new("", "pods", "patch")); // so that the new StatefulSet adopts them
     }
