@@ -1,4 +1,4 @@
-//! YAML text → the events of its parser.
+//! YAML text → the events of the parser for values and templates, which follows YAML 1.2.
 
 use saphyr_parser::{Event, Parser, ScanError, Span, StrInput};
 

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use rqchart_yaml::{scanner, writer};
-use saphyr_parser::Event;
+use rqchart_yaml::manifest_parser::{self, Event, Scalar, Start};
+use rqchart_yaml::writer;
 use serde_json::{Value, json};
 
 use crate::objects::documents;
@@ -154,8 +154,8 @@ fn item_text(text: &str, range: &Range<usize>) -> String {
 }
 
 fn has_anchor(text: &str) -> bool {
-    scanner::events(text).flatten().any(|(event, _)| match event {
-        Event::Scalar(_, _, anchor, _) | Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => anchor > 0,
+    manifest_parser::events(text).flatten().any(|(event, _)| match event {
+        Event::Scalar(Scalar { anchor, .. }) | Event::Start(Start { anchor, .. }) => anchor.is_some(),
         _ => false,
     })
 }

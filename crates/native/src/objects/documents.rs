@@ -48,9 +48,8 @@ pub(super) fn read_lazily(text: &str) -> impl Iterator<Item = Result<Located, Bo
 
 /// Returns whether the first document that isn't empty has one of these keys.
 pub(crate) fn has_key(text: &str, keys: &[&str]) -> bool {
-    let mut repeated = 0;
     // A broken document says nothing about the others.
-    parts(text).find_map(|part| yaml::has_key(part.text, keys, &mut repeated).ok().flatten()).unwrap_or(false)
+    parts(text).find_map(|part| yaml::has_key(part.text, keys)).unwrap_or(false)
 }
 
 /// Splits a text at its separators.

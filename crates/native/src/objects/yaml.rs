@@ -3,61 +3,70 @@
 //! kubectl uses `sigs.k8s.io/yaml`, which reads with `go.yaml.in/yaml/v2`. That library follows YAML 1.1: `yes` is true, and
 //! `0444` is 292. The last of several equal keys wins, and `<<` replaces keys that were set before it.
 
+mod syntax_error;
+
 use std::collections::HashMap;
 
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use rqchart_core::diagnostic::Finding;
-use rqchart_yaml::scanner;
-use saphyr_parser::{Event, ScalarStyle, Tag};
+use rqchart_yaml::manifest_parser::{self, Event, Scalar, Start};
 use serde_json::{Map, Value};
 
-use crate::values::yaml_text::{self, core_tag, kubectl_value};
+use crate::values::yaml_text::{finding_in_line, kubectl_value};
 
 /// The deepest nesting of values. It is `serde_json`'s limit, too.
 const MAX_DEPTH: usize = 127;
 /// The most values that the aliases of a file repeat.
 const MAX_REPEATED: usize = 1_000_000;
+/// The most values in one `[…]` or `{…}`. Two bytes of text can take a hundred bytes of memory there.
+const MAX_IN_BRACKETS: usize = 1_000_000;
 
 /// Reads a text with one document. Returns its value and its first line, or `None` if it contains nothing but comments.
 ///
 /// `repeated` counts the values that the aliases of all documents of a file have repeated.
 pub(super) fn read(text: &str, repeated: &mut usize) -> Result<Option<(Value, usize)>, Box<Finding>> {
-    yaml_text::check_brackets(text)?;
     let mut builder = Builder::new(repeated);
-    build(&mut builder, text, |_| false)?;
+    for event in manifest_parser::events(text) {
+        let (event, position) = event.map_err(|error| syntax_error::finding(text, &error))?;
+        builder.event(event, position.line).map_err(|message| finding_in_line(text, position.line, message))?;
+    }
     Ok(builder.document)
 }
 
-/// Returns whether a document is a mapping with one of these keys; `None` if it is empty. Stops reading at the first such key.
-pub(super) fn has_key(text: &str, keys: &[&str], repeated: &mut usize) -> Result<Option<bool>, Box<Finding>> {
-    if yaml_text::check_brackets(text).is_err() {
-        return Ok(Some(true)); // too large for values, but it may be the JSON of a whole cluster
-    }
-    let mut builder = Builder::new(repeated);
-    let is_found = build(&mut builder, text, |builder| builder.outer_key().is_some_and(|key| keys.contains(&key)))?;
-    Ok(if is_found { Some(true) } else { builder.document.map(|_| false) })
-}
-
-/// Reads a text until `is_enough`, and returns whether it was.
-fn build(builder: &mut Builder, text: &str, is_enough: impl Fn(&Builder) -> bool) -> Result<bool, Box<Finding>> {
-    for event in scanner::events(text) {
-        let (event, span) = event.map_err(|error| yaml_text::syntax_finding(text, &error))?;
-        let line = span.start.line();
-        builder.event(event, line).map_err(|message| yaml_text::finding_in_line(text, line, message))?;
-        if is_enough(builder) {
-            return Ok(true);
+/// Returns whether a document is a mapping with one of these keys; `None` if it is empty or broken. Stops reading at the first such
+/// key, and keeps no values.
+pub(super) fn has_key(text: &str, keys: &[&str]) -> Option<bool> {
+    let mut events = manifest_parser::events(text);
+    let is_mapping = match events.next()?.ok()?.0 {
+        Event::Start(start) => start.is_mapping,
+        Event::Scalar(root) => return (!scalar(root).ok()?.is_null()).then_some(false),
+        Event::Alias(_) | Event::End => return None,
+    };
+    // The keys and values of the outermost collection that are complete, and how deep the parser is in the next one.
+    let (mut complete, mut depth) = (0_usize, 0);
+    loop {
+        let is_key = is_mapping && depth == 0 && complete.is_multiple_of(2);
+        match events.next()?.ok()?.0 {
+            Event::Scalar(key) if is_key && keys.contains(&&*key.text) => return Some(true),
+            Event::Start(_) if depth == MAX_DEPTH => return None,
+            Event::Start(_) => depth += 1,
+            Event::End if depth == 0 => return Some(false),
+            Event::End => depth -= 1,
+            Event::Scalar(_) | Event::Alias(_) => {}
         }
+        complete += usize::from(depth == 0);
     }
-    Ok(false)
 }
 
 /// Makes values of the parser's events.
 struct Builder<'a> {
-    /// The collections whose end is not read yet, outermost first, each with its anchor. 0 stands for no anchor.
-    open: Vec<(Collection, usize)>,
-    anchors: HashMap<usize, Value>,
+    /// The collections whose end is not read yet, outermost first, each with its start.
+    open: Vec<(Collection, Start)>,
+    anchors: HashMap<String, Value>,
     /// How many values the aliases have repeated.
     repeated: &'a mut usize,
+    /// How many values the outermost open brackets have so far.
+    in_brackets: usize,
     /// The line of the outermost value.
     line: usize,
     document: Option<(Value, usize)>,
@@ -77,53 +86,60 @@ enum Key {
 
 impl<'a> Builder<'a> {
     fn new(repeated: &'a mut usize) -> Self {
-        Self { open: Vec::new(), anchors: HashMap::new(), repeated, line: 0, document: None }
+        Self { open: Vec::new(), anchors: HashMap::new(), repeated, in_brackets: 0, line: 0, document: None }
     }
 
-    fn event(&mut self, event: Event<'_>, line: usize) -> Result<(), String> {
-        if self.open.is_empty()
-            && matches!(event, Event::Scalar(..) | Event::SequenceStart(..) | Event::MappingStart(..))
-        {
-            if self.document.is_some() {
+    fn event(&mut self, event: Event, line: usize) -> Result<(), String> {
+        match self.open.last() {
+            None if self.document.is_some() => {
                 return Err("kubectl ignores what follows `...`; write `---` between documents".to_owned());
             }
-            self.line = line;
+            None => self.line = line,
+            Some((_, start)) if !start.has_brackets => self.in_brackets = 0,
+            Some(_) if event == Event::End => {}
+            Some(_) if self.in_brackets == MAX_IN_BRACKETS => {
+                return Err(format!("these brackets have more than {MAX_IN_BRACKETS} values"));
+            }
+            Some(_) => self.in_brackets += 1,
         }
         match event {
-            Event::Scalar(text, style, anchor, tag) => {
-                let is_plain = style == ScalarStyle::Plain;
-                if is_plain && tag.is_none() && text == "<<" && self.expects_key() {
-                    self.set_key(Key::Merge);
-                    return Ok(());
-                }
-                self.add(scalar(&text, is_plain, tag.as_deref())?, anchor)?;
+            Event::Scalar(Scalar { text, is_plain: true, tag: None, .. }) if text == "<<" && self.expects_key() => {
+                self.set_key(Key::Merge);
             }
-            Event::SequenceStart(anchor, _) => self.start(Collection::List(Vec::new()), anchor)?,
-            Event::MappingStart(anchor, _) => self.start(Collection::Mapping(Map::new(), None), anchor)?,
-            Event::SequenceEnd | Event::MappingEnd => match self.open.pop() {
-                Some((Collection::List(list), anchor)) => self.add(Value::Array(list), anchor)?,
-                Some((Collection::Mapping(map, _), anchor)) => self.add(Value::Object(map), anchor)?,
+            Event::Scalar(mut found) => {
+                let anchor = found.anchor.take();
+                self.add(scalar(found)?, anchor)?;
+            }
+            Event::Start(start) => self.start(start)?,
+            Event::End => match self.open.pop() {
+                Some((Collection::List(list), start)) => self.add(Value::Array(list), start.anchor)?,
+                Some((Collection::Mapping(map, _), start)) => self.add(Value::Object(map), start.anchor)?,
                 None => {}
             },
             Event::Alias(anchor) => {
-                let value = self.anchors.get(&anchor).ok_or("this alias refers to a value that contains it")?;
+                let value = self.anchors.get(&anchor).ok_or(UNKNOWN_ANCHOR)?;
                 let value = repeat(value, self.open.len(), self.repeated)?;
-                self.add(value, 0)?;
+                self.add(value, None)?;
             }
-            Event::Nothing | Event::StreamStart | Event::StreamEnd | Event::DocumentStart(_) | Event::DocumentEnd => {}
         }
         Ok(())
     }
 
-    fn start(&mut self, collection: Collection, anchor: usize) -> Result<(), String> {
+    fn start(&mut self, start: Start) -> Result<(), String> {
         check_depth(self.open.len() + 1)?;
-        self.open.push((collection, anchor));
+        // From here on, the name stands for this collection, which no alias in it can repeat.
+        if let Some(anchor) = &start.anchor {
+            self.anchors.remove(anchor);
+        }
+        let collection =
+            if start.is_mapping { Collection::Mapping(Map::new(), None) } else { Collection::List(Vec::new()) };
+        self.open.push((collection, start));
         Ok(())
     }
 
     /// Adds a complete value: as a key, a value, a list element or the document.
-    fn add(&mut self, value: Value, anchor: usize) -> Result<(), String> {
-        if anchor > 0 {
+    fn add(&mut self, value: Value, anchor: Option<String>) -> Result<(), String> {
+        if let Some(anchor) = anchor {
             self.anchors.insert(anchor, repeat(&value, 0, self.repeated)?);
         }
         if self.expects_key() {
@@ -151,19 +167,14 @@ impl<'a> Builder<'a> {
             *key = Some(next);
         }
     }
-
-    /// The present key of the outermost mapping.
-    fn outer_key(&self) -> Option<&str> {
-        match self.open.as_slice() {
-            [(Collection::Mapping(_, Some(Key::Name(name))), _)] => Some(name),
-            _ => None,
-        }
-    }
 }
 
-fn scalar(text: &str, is_plain: bool, tag: Option<&Tag>) -> Result<Value, String> {
-    let name = tag.map(core_tag);
-    match name {
+const UNKNOWN_ANCHOR: &str =
+    "no complete value before this alias has its anchor; put text that begins with `*` in quotes";
+
+fn scalar(Scalar { text, is_plain, tag, .. }: Scalar) -> Result<Value, String> {
+    let core_name = tag.as_deref().map(|tag| tag.strip_prefix("tag:yaml.org,2002:"));
+    match core_name {
         None if !is_plain => Ok(Value::from(text)),
         Some(Some("binary")) => {
             let bytes = BASE64_STANDARD_NO_PAD.decode(text.trim_end_matches('=')).ok();
@@ -171,7 +182,7 @@ fn scalar(text: &str, is_plain: bool, tag: Option<&Tag>) -> Result<Value, String
             Ok(Value::from(String::from_utf8_lossy(&bytes)))
         }
         None | Some(Some("null" | "bool" | "int" | "float" | "timestamp")) => {
-            kubectl_value(text).ok_or_else(|| format!("`{text}` is no number that JSON can hold"))
+            kubectl_value(&text).ok_or_else(|| format!("`{text}` is no number that JSON can hold"))
         }
         Some(Some(_) | None) => Ok(Value::from(text)),
     }
@@ -308,5 +319,60 @@ mod tests {
         let levels: String = (1..30).map(|i| format!("a{i}: &a{i} [*a{0}, *a{0}]\n", i - 1)).collect();
         let finding = read(&format!("a0: &a0 [1, 1]\n{levels}")).unwrap_err();
         assert_eq!(finding.message, "the aliases repeat more than 1000000 values");
+    }
+
+    /// YAML 1.2 forbids most of these. The right values are those of `sigs.k8s.io/yaml` 1.6.0.
+    #[test]
+    fn layouts_that_kubectl_accepts_are_read() {
+        for (text, expected) in [
+            ("  b: [\n    1,\n  ]\n", json!({ "b": [1] })),
+            ("  b: {\nc: 1\n}\n", json!({ "b": { "c": 1 } })),
+            ("  b: 'one\ntwo'\n", json!({ "b": "one two" })),
+            ("  b: 'c'# d\n  e:\t1\n", json!({ "b": "c", "e": 1 })),
+            ("  b: |\n    last line", json!({ "b": "last line\n" })),
+            (r#"  ["it\'s", "\\'", 'b\', c\'d]"#, json!(["it's", "\\'", "b\\", "c\\'d"])),
+            (r#"  [host:, {"b":[1]}, 'c:,', d:]"#, json!(["host:", { "b": [1] }, "c:,", "d:"])),
+            (r#"  [Hi!, 'b!', "!<c>,\ufdd0", !!str 1]"#, json!(["Hi!", "b!", "!<c>,\u{fdd0}", "1"])),
+        ] {
+            assert_eq!(value(&format!("a:\n{text}")), json!({ "a": expected }), "{text}");
+        }
+        assert_eq!(value("！: 1"), json!({ "！": 1 }));
+    }
+
+    #[test]
+    fn a_syntax_error_has_its_place_and_a_hint() {
+        for (text, line, column, message) in [
+            ("a: 1\nb\nc: 2\n", 2, 1, "this key has no `:`"),
+            ("a: 1\nb: \"c\nd: 2\n", 2, 4, "this quote is never closed"),
+            ("a: \"b\\", 1, 4, "this quote is never closed"),
+            ("a: [b,\n  c\nd: 2\n", 1, 4, "this bracket is never closed"),
+            ("a:\n    b: 1\n  c: 2\n", 3, 3, "this text doesn't fit"),
+            ("a: b: c\n", 1, 5, "a value without quotes"),
+            ("a:\n\tb: 1\n", 2, 1, "no key or value can begin"),
+            ("a: b\n\tc: 1\n", 2, 1, "this line is indented with a tab"),
+            ("a: \"C:\\dir\"\n", 1, 7, "this backslash"),
+            ("a: 1\nb: \u{1b}[0m\n", 2, 4, "YAML can't contain"),
+            ("a: *.example.com\n", 1, 4, "this is no valid name"),
+            ("a: [!b, c]\n", 1, 5, "this is no valid tag"),
+        ] {
+            let finding = read(text).unwrap_err();
+            let location = finding.location.as_ref().unwrap();
+            assert_eq!((location.line, location.column), (line, column), "{text}");
+            assert!(finding.message.starts_with(message) && finding.hint.is_some(), "{text}: {finding}");
+        }
+        assert!(read("a: &a 1\nb: &a [*a]\n").is_err());
+    }
+
+    #[test]
+    fn only_keys_of_the_outermost_mapping_are_found() {
+        for (text, expected) in [
+            ("a: [{b: c}]\n? [d]\n: e\nkind: [", Some(true)),
+            ("a: kind\nb: {kind: c}\n", Some(false)),
+            ("[kind, a]", Some(false)),
+            ("# kind: a\n", None),
+            ("a: ]\nkind: b\n", None),
+        ] {
+            assert_eq!(has_key(text, &["kind"]), expected, "{text}");
+        }
     }
 }

@@ -34,13 +34,6 @@ impl ParseError {
         self.finding.hint = Some(hint.into());
         self
     }
-
-    /// Returns the finding with its location in a source.
-    pub(super) fn locate(self, source: &Source<'_>) -> Box<Finding> {
-        let mut finding = self.finding;
-        finding.location = Some(source.location(self.span));
-        finding
-    }
 }
 
 /// Collects findings. They get their [`Location`](rqchart_core::diagnostic::Location) at the end, by [`Collector::locate`].

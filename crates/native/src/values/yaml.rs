@@ -3,11 +3,11 @@
 //! The parser (`saphyr-parser`) reports events, and [`Builder`] makes nodes of them. Collections that are still open are on
 //! a stack of at most [`MAX_DEPTH`], so deeply nested text can't overflow the call stack.
 
-pub(super) mod brackets;
+mod brackets;
 mod characters;
 mod file_mode;
-pub(super) mod syntax_error;
-pub(super) mod tag;
+mod syntax_error;
+mod tag;
 
 use std::collections::BTreeMap;
 
@@ -90,7 +90,7 @@ impl Builder<'_> {
             self.documents.push(document);
             return Ok(());
         }
-        brackets::check(self.source, text, brackets::Content::Values)?;
+        brackets::check(self.source, text)?;
         for event in scanner::events(text) {
             let (event, span) = event.map_err(|error| syntax_error::convert(self.source, text, &error))?;
             self.event(event, span)?;

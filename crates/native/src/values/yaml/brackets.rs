@@ -11,38 +11,26 @@ use super::source_span;
 use crate::values::findings::{ParseError, too_many_values};
 use crate::values::node::MAX_NODES;
 
-/// What a text contains, which decides what counts.
-#[derive(Clone, Copy)]
-pub(in crate::values) enum Content {
-    /// Keys and values count, in the whole text.
-    Values,
-    /// The entries of one collection count.
-    Manifests,
-}
-
+/// The characters that begin a key or a value.
+const MARKS: &[u8] = b"[{,:";
 /// When the parser has read so many marks without reporting anything, the rest of the collection is counted without it.
 const SUSPICIOUS: usize = MAX_NODES / 10;
 /// The limit for text in which that count goes wrong.
 const MAX_UNREPORTED: usize = MAX_NODES * 3;
 
-/// Returns an error if the parser would have to keep a collection with more than [`MAX_NODES`] marks: characters that
-/// begin something that counts.
-pub(in crate::values) fn check(source: u32, text: &str, content: Content) -> Result<(), ParseError> {
-    let (marks, max_nodes): (&[u8], _) = match content {
-        Content::Values => (b"[{,:", MAX_NODES + 1), // their reader refuses the text before it gets further
-        Content::Manifests => (b"[{,", usize::MAX),
-    };
-    if text.len() <= MAX_NODES || !has_many(text, marks) {
+/// Returns an error if the parser would have to keep a collection with more than [`MAX_NODES`] marks.
+pub(super) fn check(source: u32, text: &str) -> Result<(), ParseError> {
+    if text.len() <= MAX_NODES || !has_many(text) {
         return Ok(());
     }
     let (unreported, last, is_refused) = (Cell::new(0), Cell::new(Span::default()), Cell::new(false));
     let (mut rest, mut skipped) = (text.chars(), 0);
     let characters = text.chars().take_while(|character| {
-        if u8::try_from(*character).is_ok_and(|byte| marks.contains(&byte)) {
+        if u8::try_from(*character).is_ok_and(|byte| MARKS.contains(&byte)) {
             match unreported.replace(unreported.get() + 1) {
                 SUSPICIOUS => {
                     skipped += rest.by_ref().take(last.get().end.index().saturating_sub(skipped)).count();
-                    is_refused.set(count_first_collection(rest.as_str(), marks) > MAX_NODES);
+                    is_refused.set(count_first_collection(rest.as_str()) > MAX_NODES);
                 }
                 MAX_UNREPORTED => is_refused.set(true),
                 _ => {}
@@ -55,7 +43,8 @@ pub(in crate::values) fn check(source: u32, text: &str, content: Content) -> Res
         nodes += usize::from(is_node(&event));
         last.set(span);
         unreported.set(0);
-        if is_refused.get() || nodes == max_nodes {
+        // The reader of values refuses the text before it gets further.
+        if is_refused.get() || nodes > MAX_NODES {
             break;
         }
     }
@@ -67,13 +56,13 @@ fn is_node(event: &Event<'_>) -> bool {
 }
 
 /// Returns whether a text has more than [`MAX_NODES`] marks after its first bracket.
-fn has_many(text: &str, marks: &[u8]) -> bool {
+fn has_many(text: &str) -> bool {
     let rest = memchr::memchr2(b'[', b'{', text.as_bytes()).map_or("", |start| &text[start..]);
-    marks.iter().map(|mark| memchr::memchr_iter(*mark, rest.as_bytes()).count()).sum::<usize>() > MAX_NODES
+    MARKS.iter().map(|mark| memchr::memchr_iter(*mark, rest.as_bytes()).count()).sum::<usize>() > MAX_NODES
 }
 
 /// Counts marks up to the bracket that closes the first one. Those in quotes, comments and empty collections don't count.
-fn count_first_collection(text: &str, marks: &[u8]) -> usize {
+fn count_first_collection(text: &str) -> usize {
     let (mut bytes, mut previous) = (text.bytes().peekable(), b' ');
     let (mut depth, mut count) = (0, 0);
     // In a scalar without quotes, a quote is a character like others.
@@ -96,7 +85,7 @@ fn count_first_collection(text: &str, marks: &[u8]) -> usize {
         let is_in_word = byte == b':' && is_in_plain && bytes.peek().is_some_and(u8::is_ascii_graphic);
         is_in_plain &= is_in_word || !b"[]{},:".contains(&byte);
         let is_empty = matches!(bytes.peek(), Some(b']' | b'}'));
-        count += usize::from(depth > 0 && marks.contains(&byte) && !is_in_word && !is_empty);
+        count += usize::from(depth > 0 && MARKS.contains(&byte) && !is_in_word && !is_empty);
         previous = if byte == b'#' && previous.is_ascii_whitespace() { b'\n' } else { byte };
     }
     count
@@ -135,7 +124,7 @@ mod tests {
         for (first, second) in entries.iter().flat_map(|first| entries.map(|second| (first, second))) {
             let text = format!("- [{first}, {second}, a]");
             let nodes = Parser::new_from_str(&text).map(|event| event.unwrap().0).filter(is_node).count();
-            assert_eq!(count_first_collection(&text, b"[{,:"), nodes - 2, "{text}");
+            assert_eq!(count_first_collection(&text), nodes - 2, "{text}");
         }
     }
 
@@ -148,7 +137,7 @@ mod tests {
             ("after the collection", format!("- [{entries}1]\n- a{commas}"), true),
             ("after another collection", format!("- [ééé]\n- [it's, {}1]", entries.repeat(6)), false),
         ] {
-            assert_eq!(check(0, &text, Content::Manifests).is_ok(), is_accepted, "{case}");
+            assert_eq!(check(0, &text).is_ok(), is_accepted, "{case}");
         }
     }
 }

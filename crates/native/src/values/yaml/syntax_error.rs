@@ -28,7 +28,7 @@ const HINTS: [(&str, &str); 12] = [
 const ALIAS: &str = "put text that begins with `*` or `&` in quotes";
 
 /// Converts an error of the parser.
-pub(in crate::values) fn convert(source: u32, text: &str, error: &ScanError) -> ParseError {
+pub(super) fn convert(source: u32, text: &str, error: &ScanError) -> ParseError {
     let (marker, message) = (error.marker(), error.info());
     let span = source_span(source, Span::empty(*marker));
     if message == "recursion limit exceeded" {

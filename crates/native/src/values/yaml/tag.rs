@@ -4,7 +4,7 @@ use saphyr_parser::Tag;
 use serde_json::Value;
 
 /// Returns the name of a tag that YAML itself defines: `int` for `!!int`. A lone `!` means text.
-pub(crate) fn core_name(tag: &Tag) -> Option<&str> {
+pub(super) fn core_name(tag: &Tag) -> Option<&str> {
     match (&*tag.handle, &*tag.suffix) {
         ("" | "!", "" | "!") => Some("str"),
         ("tag:yaml.org,2002:", name) => Some(name),
