@@ -1,4 +1,4 @@
-//! One YAML document of manifests → events, as the parser of kubectl and Helm reports them.
+//! The YAML of manifests → events, as the parser of kubectl and Helm reports them.
 //!
 //! Their parser, `go.yaml.in/yaml/v2`, is a port of libyaml, and so is `libyaml-safer`. Both accept more than YAML 1.2 does, such as
 //! a closing bracket that isn't indented. `masks` covers the places where the two ports differ.
@@ -97,8 +97,10 @@ pub struct Events<'t> {
     state: State<'t>,
 }
 
+type Reader<'t> = BufReader<Cursor<Cow<'t, [u8]>>>;
+
 enum State<'t> {
-    Reading(Box<Parser<BufReader<Cursor<Cow<'t, [u8]>>>>>),
+    Reading(Box<Parser<Reader<'t>>>),
     Refused(SyntaxError),
     Ended,
 }
@@ -191,18 +193,18 @@ mod tests {
         }
     }
 
-    /// `libyaml-safer` alone panics for some of these texts. `PROPTEST_RNG_SEED` chooses others.
+    /// `libyaml-safer` alone panics for some of these texts. Each run has the same ones.
     #[test]
     fn no_text_makes_the_parser_panic() {
         const PIECES: &str = "[ ] { } , : :_ ? ?_ - -_ ! !! !a !< !<a> > | |+ >2 &a *a # ' \" \\ \\x \\u12 % %41 %YAML_1.1 %TAG_!_ --- ... \
                               a é _ __ \t \n \n_ \r \u{85} \u{2028} \u{feff} \u{fdd0} \u{ff01} \0 <<";
         let pieces: Vec<_> = PIECES.split(' ').map(|piece| piece.replace('_', " ")).collect();
-        let mut state: u64 = std::env::var("PROPTEST_RNG_SEED").map_or(1, |seed| seed.parse().unwrap());
+        let mut state: u64 = 1;
         let mut random = |limit: usize| {
             state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
             usize::try_from(state >> 33).unwrap() % limit
         };
-        for _ in 0..100_000 {
+        for _ in 0..300_000 {
             let mut text = ["", "[", "{", "a: ", "- [a, {b: c}]\n- |\n  d\n- \"e\""][random(5)].to_owned();
             for _ in 0..=random(10) {
                 let offset = if random(3) == 0 { text.floor_char_boundary(random(text.len() + 1)) } else { text.len() };

@@ -216,9 +216,10 @@ fn finished_manifests_are_checked_without_their_values() {
     ! broken.yaml:1:1: error[invalid-manifest]: metadata.name is missing
     !  1 | apiVersion: v1
     !    | ^^^^^^^^^^^^^^
-    ! broken.yaml:7:1: error[yaml-syntax]: while parsing a node, did not find expected node content
+    ! broken.yaml:7:1: error[yaml-syntax]: a value is missing here
     !  7 |
     !    | ^
+    !   hint: close each bracket, and put text with brackets in quotes
     exit 1
     $ rqchart lint other.yaml
     ! other.yaml:1:1: warning[selector-mismatch]: Service web: its selector matches no pods

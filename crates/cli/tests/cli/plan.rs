@@ -231,9 +231,10 @@ fn wrong_arguments_and_invalid_inputs_are_errors() {
     ! broken.yaml:4:1: error[invalid-manifest]: kind is missing
     !  4 | apiVersion: v1
     !    | ^^^^^^^^^^^^^^
-    ! broken.yaml:8:1: error[yaml-syntax]: while parsing a node, did not find expected node content
+    ! broken.yaml:8:1: error[yaml-syntax]: a value is missing here
     !  8 |
     !    | ^
+    !   hint: close each bracket, and put text with brackets in quotes
     exit 1
     $ rqchart plan values.yaml values.yaml --set replicas=4 --strict
     ! --set:1:10: warning[even-voters]: replicas: 4 voters survive the loss of 1, the same as 3
