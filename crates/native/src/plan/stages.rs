@@ -8,8 +8,8 @@ use super::options::Options;
 use super::read::{self, defaults, normalize};
 use super::{compare, judge, order, printed_hooks};
 use crate::Manifest;
-use crate::objects::release_namespace;
-use crate::releases::{parts, roles};
+use crate::objects::{is_same, release_namespace};
+use crate::releases::{parts, pruning, roles};
 
 /// Plans a change whose steps `rqchart apply` runs: see [`Options::is_direct`].
 pub fn plan_direct(old: &[Manifest], new: &[Manifest], version: KubeVersion) -> Plan {
@@ -65,10 +65,13 @@ pub fn plan_with(
     if old.iter().chain(new).any(roles::has_hook_annotation) {
         let (mut old, mut new) = (old.to_vec(), new.to_vec());
         let hooks = parts::take_hooks(&mut new);
-        let old_hooks = parts::take_old_hooks(&mut old, (&new, &hooks));
+        let mut old_hooks = parts::take_old_hooks(&mut old, (&new, &hooks));
         if options.is_direct {
             return planner(&old, &new, options.scope, |it| it);
         } else if printed_hooks::is_one_release(&new, &hooks) {
+            // Flux prunes a hook like any other object, so a volume that is no longer rendered counts as removed.
+            let is_removed = |hook: &Manifest| !hooks.iter().any(|new| is_same(new, hook));
+            old.extend(old_hooks.extract_if(.., |hook| pruning::holds_data(hook) && is_removed(hook)));
             return printed_hooks::plan(
                 ApplicationChange { old: &old, new: &new, hooks: &hooks },
                 &old_hooks,

@@ -8,7 +8,7 @@ use crate::objects::ManifestExt as _;
 use crate::objects::pattern::matches;
 use crate::objects::views::ObjectExt as _;
 use crate::plan::compare::Changes;
-use crate::releases::pruning::{PROTECTION, pruning_tools};
+use crate::releases::pruning::{PROTECTION, holds_data, pruning_tools};
 use crate::releases::roles::ObjectRole;
 
 /// The custom resources that only configure something, by their API groups and kinds.
@@ -46,7 +46,7 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
 }
 
 fn pruned_volume(volume: &Manifest) -> Option<Concern> {
-    if !volume.is_kind("PersistentVolumeClaim") && !volume.deletes_disk() {
+    if !holds_data(volume) {
         return None;
     }
     let tools = name_tools(volume)?;
