@@ -51,6 +51,17 @@ fn another_key_without_a_value_is_reported_at_its_line() {
 }
 
 #[test]
+fn such_a_key_is_not_blamed_for_a_typo_in_another() {
+    for typo in ["custom.greting", "custom.greeting.host", "custom.db.host", "custom.host or custom.greting"] {
+        let data = format!("a: \"{{{{ custom.host | default(value=1) }}}} {{{{ {typo} }}}}\"");
+        let run = with_empty_keys(&data).run("rqchart template --chart shop -f v.yaml");
+        assert!(run.failure(2).contains("not defined") && !run.failure(2).contains("has no value"), "{run}");
+    }
+    let in_filter = with_empty_keys("a: {{ custom.host | default(value=1) }}\nb: {{ custom.greting | upper }}");
+    assert!(!in_filter.run("rqchart template --chart shop -f v.yaml").failure(2).contains("has no value"));
+}
+
+#[test]
 fn a_small_fraction_is_a_number_in_each_version_of_yaml() {
     let workdir = with_data("a: b");
     workdir.write("v.yaml", "custom: { rate: 0.00001 }");

@@ -110,8 +110,36 @@ pub(super) fn variable_for(object: &str) -> Option<&'static str> {
 /// Returns the expressions of a template that are written for Helm, each with a hint.
 pub(super) fn mistakes<'c>(name: &'c str, text: &'c str) -> impl Iterator<Item = (Part<'c>, String)> {
     let expressions = tags::parts(name, text).into_iter().filter(|part| part.kind == PartKind::Expression);
-    expressions
-        .filter_map(|part| instead_of(part.content()).or_else(|| instead_of_dollar(&part)).map(|hint| (part, hint)))
+    expressions.filter_map(|part| {
+        let hint = instead_of(part.content()).or_else(|| instead_of_dollar(&part));
+        hint.or_else(|| instead_of_statement(part.content())).map(|hint| (part, hint))
+    })
+}
+
+/// Returns what to write for a statement in Helm's braces whose operands are ported already, such as `{{ if custom.debug }}`.
+fn instead_of_statement(expression: &str) -> Option<String> {
+    if matches!(expression, "endif" | "endfor") {
+        return Some(format!("write {{% {expression} %}}"));
+    }
+    let keywords = ["if ", "with ", "else if ", "range "];
+    let (keyword, operand) = keywords.into_iter().find_map(|it| Some((it, expression.strip_prefix(it)?.trim())))?;
+    // Those of Prometheus have a variable.
+    if operand.contains('$') {
+        return None;
+    }
+    let is_name = |text: &str| text.chars().all(|c| c.is_alphanumeric() || "_.".contains(c));
+    let is_ported = is_name(operand.trim_start_matches("not "));
+    let condition = if is_ported { operand } else { "CONDITION" };
+    let mut hint = match keyword {
+        "range " => format!("write {{% for item in {} %}} … {{% endfor %}}", if is_ported { operand } else { "LIST" }),
+        "else if " => format!("write {{% elif {condition} %}}"),
+        _ => format!("write {{% if {condition} %}} … {{% endif %}}"),
+    };
+    // Helm's functions come before their operands.
+    if !is_ported && let Some(advice) = words_outside_quotes(operand).next().and_then(instead_of_function) {
+        hint.extend([". ", &advice]);
+    }
+    Some(hint)
 }
 
 /// Whether an expression is certainly Helm's, so that `raw` would be the wrong advice.

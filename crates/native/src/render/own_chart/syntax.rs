@@ -30,6 +30,21 @@ pub(super) fn explain(chart: &Chart, error: Error) -> Error {
     }
 }
 
+/// Returns a better error if a template has failed for an expression of Helm that the engine can parse. It takes
+/// `{{ if .Values.debug }}` for a field of a variable `if`.
+pub(super) fn explain_unknown_variable(chart: &Chart, error: Error) -> Error {
+    let Error::Template { reason } = &error else { return error };
+    let Some((variable, _)) = reason.strip_prefix("error: Variable `").and_then(|rest| rest.split_once('`')) else {
+        return error;
+    };
+    let mut mistakes = chart.own_templates().flat_map(|(name, text)| helm::mistakes(name, text));
+    if mistakes.any(|(part, _)| part.content().split(' ').next() == Some(variable)) {
+        explain(chart, error)
+    } else {
+        error
+    }
+}
+
 /// Whether a template has a variable of Prometheus, or the length of a shell's variable. Tera has no `$`.
 fn has_dollar(chart: &Chart) -> bool {
     let is_foreign = |part: &Part<'_>| match part.kind {

@@ -144,6 +144,7 @@ pub(super) fn render(job: Job<'_>, rewriting: &Rewriting) -> Result<Vec<Document
     }
     if let Some((name, error)) = error {
         let error = templates::with_name(explain_error(&error, job, rewriting), &name);
+        let error = syntax::explain_unknown_variable(&job.renderer.chart, error);
         return Err(match failed_text {
             Some(failed) => failed_value::add_name(error, &failed, job.custom),
             None => error,

@@ -40,16 +40,18 @@ pub(crate) fn findings(merged: &Merged<'_>, chart: &Chart, schema: &CustomSchema
 /// Returns the lines of the keys without a value that a failed template has missed. `reason` quotes the template.
 pub(crate) fn keys_without_values(merged: &Merged<'_>, chart: &Chart, reason: &str) -> Option<String> {
     ["not defined", "undefined", "`none`"].iter().find(|words| reason.contains(**words))?;
-    let words: Vec<_> = reason.split(|c: char| !(c.is_alphanumeric() || "_.".contains(c))).collect();
+    let suspects = missing_path(reason).map_or_else(|| paths(reason).collect(), |path| vec![path]);
+    // A path below `custom` says itself what is missing. A template's own variable may stand for any key.
+    let may_be_any = !(suspects.iter().any(|path| is_custom(path)) || reason.contains("did you mean"));
     let (mut quoted, mut removed) = (Vec::new(), Vec::new());
     visit(&merged.values()[CUSTOM], &mut |path, value| {
         let Some(at) = value.is_null().then(|| merged.locate_key(path)).flatten() else { return };
-        let (name, key) = (dotted(path), path.rsplit('/').next().unwrap_or_default());
+        let name = dotted(path);
         let line = format!("{}:{}:{}: {name} has no value, so templates don't get it", at.source, at.line, at.column);
-        if words.iter().any(|word| word.split('.').skip(1).any(|field| field == key)) {
+        if suspects.iter().any(|suspect| can_read(suspect, &name)) {
             quoted.push(line);
-        } else if merged.overrides(path) && chart.templates_contain(&name) {
-            removed.push(line); // a variable may stand for it
+        } else if may_be_any && merged.overrides(path) && chart.templates_contain(&name) {
+            removed.push(line);
         }
     });
     let mut lines = if quoted.is_empty() { removed } else { quoted };
@@ -59,6 +61,41 @@ pub(crate) fn keys_without_values(merged: &Merged<'_>, chart: &Chart, reason: &s
         lines.join("\n")
             + "\nhint: give the key a value, such as {}, [] or \"\". To keep the chart's default, delete the key",
     )
+}
+
+/// Returns the dotted path of the value that an error calls undefined. `None` if it names none.
+fn missing_path(reason: &str) -> Option<String> {
+    let (subject, rest) = reason.strip_prefix("error: ")?.split_once("` is not defined")?;
+    let Some(field) = subject.strip_prefix("Field `") else {
+        // In `a or b`, only the last operand is needed. What follows it, such as a filter, reads no further value.
+        let operand = subject.rsplit(" or ").next()?;
+        return if subject.starts_with('`') { paths(operand).find(|path| path.contains('.')) } else { None };
+    };
+    let quoted_line = rest.lines().find(|line| line.contains(" | "))?;
+    paths(quoted_line).find_map(|path| {
+        let names: Vec<_> = path.split('.').collect();
+        let last = names.iter().skip(1).position(|name| *name == field)? + 1;
+        Some(names[..=last].join("."))
+    })
+}
+
+/// Returns the words of a text, with their dots: `custom.db.host` for `custom?.db.host`.
+fn paths(text: &str) -> impl Iterator<Item = String> {
+    let words = text.split(|c: char| !(c.is_alphanumeric() || "_.?".contains(c)));
+    words.filter(|word| !word.is_empty()).map(|word| word.replace('?', ""))
+}
+
+/// Whether a path in a template can lead through a key. Both have dots.
+fn can_read(path: &str, key: &str) -> bool {
+    if is_custom(path) {
+        path.strip_prefix(key).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    } else {
+        path.split('.').skip(1).any(|field| key.rsplit('.').next() == Some(field))
+    }
+}
+
+fn is_custom(path: &str) -> bool {
+    path.split('.').next() == Some(CUSTOM)
 }
 
 fn warning(rule: &'static Rule, path: &str, location: Option<Location>, message: &str, hint: &str) -> Finding {
