@@ -35,6 +35,7 @@ pub(crate) mod internal {
     pub use super::groups::GROUPS;
     pub use super::kubernetes::{check_parts, lint_object, lint_parts_of};
     pub use super::kubernetes_versions::lint_version;
+    pub use super::objects::{Request, refused_fields};
     pub use super::reference::Reference;
     pub use super::setting::{Effect, Setting};
     pub use super::typed::read_if_valid;

@@ -5,6 +5,7 @@
 
 pub(crate) mod command_line;
 pub(crate) mod documents;
+pub(crate) mod duplicates;
 pub(crate) mod hook;
 pub(crate) mod image;
 pub(crate) mod index;
@@ -16,7 +17,7 @@ pub(crate) mod views;
 pub(crate) mod workloads;
 mod yaml;
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use rqchart_core::diagnostic::Findings;
 use rqchart_core::internal::plan::HasKind;
@@ -259,12 +260,28 @@ pub(crate) fn by_identity(objects: &[Manifest]) -> HashMap<Identity<'_>, &Manife
     objects.iter().map(|object| (object.identity(None), object)).collect()
 }
 
-/// Returns the namespace of the StatefulSets, or of the first object that has one.
+/// Returns the namespace of the database. Without one, guesses it from the objects that most likely are in the release's.
 ///
 /// `helm get manifest` and many charts leave out the namespace of objects, which are then applied to that of their release.
 pub(crate) fn release_namespace(objects: &[Manifest]) -> Option<&str> {
-    let sets = objects.iter().filter(|object| object.is_kind("StatefulSet"));
-    sets.chain(objects).find_map(|object| object.namespace.as_deref())
+    let is_set = |object: &&Manifest| object.is_kind("StatefulSet");
+    let mut databases = objects.iter().filter(is_set).filter(|set| set.has_database_labels());
+    if let Some(namespace) = databases.find_map(|set| set.namespace.as_deref()) {
+        return Some(namespace);
+    }
+    // A chart can give the same name to an object in the release's namespace, and to one in another.
+    let unplaced: HashSet<_> = objects.iter().filter(|it| it.namespace.is_none()).map(|it| it.identity(None)).collect();
+    let has_namesake = |object: &&Manifest| unplaced.contains(&Identity { namespace: None, ..object.identity(None) });
+    let others: HashSet<_> = objects.iter().filter(has_namesake).filter_map(|it| it.namespace.as_deref()).collect();
+
+    let workloads = objects.iter().filter(|object| object.pod_template().is_some() || object.is_kind("Service"));
+    let candidates = objects.iter().filter(is_set).chain(workloads).chain(objects);
+    candidates.filter_map(|object| object.namespace.as_deref()).find(|namespace| !others.contains(namespace))
+}
+
+/// Returns whether two objects can be in the same namespace. One without a namespace is in that of its release, which isn't known.
+pub(crate) fn are_neighbours(one: &Manifest, other: &Manifest) -> bool {
+    one.namespace.as_ref().zip(other.namespace.as_ref()).is_none_or(|(one, other)| one == other)
 }
 
 /// Returns a string as it is, and any other value as JSON.

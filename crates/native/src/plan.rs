@@ -30,6 +30,7 @@ pub(crate) use read::{defaults::without as without_defaults, last_applied::was_a
 /// The items for rqchart's own crates.
 pub(crate) mod internal {
     pub use super::options::{Options, Scope};
+    pub use super::read::controller_fields::without_controller_fields;
     pub use super::read::missing::{MissingObject, MissingSet, missing_objects, missing_sets};
     pub use super::read::owners::{gitops, has_helm_mark, helm_release, is_of_owner};
     pub use super::read::readiness::unready_reason;

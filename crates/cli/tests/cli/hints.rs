@@ -50,3 +50,34 @@ fn json_may_have_every_escape() {
     let run = Workdir::with_values(values).run("rqchart template -f values.yaml -s statefulset.yaml");
     assert!(run.success().contains("example.com/mood: \"\u{1f600}\""), "{run}");
 }
+
+#[test]
+fn a_statement_in_the_braces_of_helm_gets_its_form_for_tera() {
+    for (data, hint) in [
+        ("{{ if custom.greeting }}a: b{% endif %}", "write {% if custom.greeting %} … {% endif %}"),
+        ("{{- if .Values.greeting }}a: b{{ end }}", "write {% if custom.greeting %} … {% endif %}"),
+        ("{{ if eq custom.greeting \"a\" }}a: b{{ endif }}", "Helm's eq is an operator"),
+        ("{{ range custom.hosts }}a: b{% endfor %}", "write {% for item in custom.hosts %}"),
+    ] {
+        let run = crate::expressions::with_data(data).run("rqchart template --chart shop");
+        assert!(run.failure(2).contains("the syntax of Helm") && run.failure(2).contains(hint), "{run}");
+    }
+}
+
+#[test]
+fn an_object_with_a_name_of_the_database_gets_another_one() {
+    let workdir = crate::expressions::with_data("a: b");
+    let account = |name: &str| {
+        let text = format!(
+            "apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: {name}\n  namespace: {{{{ namespace }}}}\n"
+        );
+        workdir.write("shop/templates/account.yaml.tera", text);
+        workdir.run("rqchart template rqdb --chart shop")
+    };
+    let run = account("{{ release }}");
+    assert!(
+        run.failure(1).contains("In templates/account.yaml, write another, such as `name: {{ names.fullname }}-app`"),
+        "{run}"
+    );
+    account("{{ names.fullname }}-app").success();
+}

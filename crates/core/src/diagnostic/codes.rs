@@ -297,12 +297,12 @@ codes! {
         Warning Values "extraObjects:\n  - apiVersion: v1\n    kind: Service\n    metadata: { name: metrics }\n    spec:\n      selector: { app: database }\n      ports: [{ port: 80 }]\n"
     }
     DuplicateObject "duplicate-object" {
-        because "Two rendered objects have the same kind, namespace and name, or two parts of a pod have the same name. The second would overwrite the first."
+        because "Two rendered objects have the same kind, namespace and name, or two parts of a pod have the same name. The second would overwrite the first. Only hooks of different events can share a name."
         fix "Rename one of them."
         Error Values "extraObjects:\n  - apiVersion: v1\n    kind: Service\n    metadata: { name: rqlite-client }\n    spec: { type: ExternalName, externalName: db.example.com }\n"
     }
     InvalidManifest "invalid-manifest" {
-        because "A rendered document isn't a Kubernetes object: it isn't YAML, lacks apiVersion, kind, metadata.name or its namespace, or is larger than Kubernetes allows."
+        because "A rendered document isn't a Kubernetes object: it isn't YAML, lacks apiVersion, kind, metadata.name or its namespace, or is larger than Kubernetes allows. In manifests of -f, it can also have an unknown field, a wrong type or a repeated entry, which server-side apply refuses."
         fix "Correct the object in its file, in extraObjects, or in the template of your own chart."
         Error Command "echo '{ apiVersion: v1, kind: Service }' > service.yaml && rqchart lint service.yaml"
     }

@@ -1,5 +1,6 @@
 //! Checks the objects of an application as finished manifests, beside those of its database.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeSet, HashMap};
 
 use rqchart_core::diagnostic::{Code, Finding};
@@ -10,8 +11,9 @@ use super::Stream;
 use super::read::name_template;
 use crate::objects::ManifestExt as _;
 use crate::objects::rqlite_cluster::is_cluster;
-use crate::objects::{self, Identity};
-use crate::releases::roles::is_workload;
+use crate::objects::{self, duplicates};
+use crate::releases::parts::is_hook_among_namesakes;
+use crate::releases::roles::{Roles, is_workload};
 use crate::releases::running::is_database;
 use crate::render::check::{self, finished::Places};
 use crate::{Manifest, Operation, Rendered};
@@ -25,15 +27,15 @@ pub(super) fn run(stream: &Stream<'_>, rendered: &Rendered, operation: Operation
         Err(findings) => return findings,
     };
     let namespace = rendered.topology.as_deref().map(|topology| topology.namespace.as_str());
-    let mut known: HashMap<_, _> = others.iter().map(|object| (object.identity(namespace), object)).collect();
-    let mut findings = Vec::new();
-    for manifest in &manifests {
-        findings.extend(conflict(manifest, &known));
-        known.entry(manifest.identity(namespace)).or_insert(manifest);
-    }
+    let all = [others.as_slice(), &manifests].concat();
+    let roles = LazyCell::new(|| Roles::read(&all));
+    let duplicates = duplicates::find(&all, namespace, |object| is_hook_among_namesakes(object, &roles));
+    let repeated: HashMap<_, _> = duplicates.iter().map(|it| (it.later, &all[it.earlier])).collect();
+    let indexed = (others.len()..).zip(&manifests);
+    let mut findings: Vec<_> = indexed.filter_map(|(index, it)| conflict(it, repeated.get(&index).copied())).collect();
     if let Some(topology) = rendered.topology.as_deref().filter(|_| findings.is_empty()) {
         findings.extend(other_namespace(&manifests, topology));
-        findings.extend(check::application_findings(&[others.as_slice(), &manifests].concat(), topology, operation));
+        findings.extend(check::application_findings(&all, topology, operation));
     }
     for finding in &mut findings {
         if let Some(index) = places.locate(finding) {
@@ -43,8 +45,8 @@ pub(super) fn run(stream: &Stream<'_>, rendered: &Rendered, operation: Operation
     findings
 }
 
-/// Returns the error about an object that can't be a part of this release. `known` are the objects before it.
-fn conflict(manifest: &Manifest, known: &HashMap<Identity<'_>, &Manifest>) -> Option<Finding> {
+/// Returns the error about an object that can't be a part of this release. `repeated` is an earlier object that it repeats.
+fn conflict(manifest: &Manifest, repeated: Option<&Manifest>) -> Option<Finding> {
     let (code, message, hint) = if is_cluster(&manifest.object) {
         let hint = "move its spec into a values file, and give that file with another -f";
         (Code::InvalidManifest, "manifests of -f are the application, so they can't describe a database", hint)
@@ -53,7 +55,7 @@ fn conflict(manifest: &Manifest, known: &HashMap<Identity<'_>, &Manifest>) -> Op
                     rqchart import converts them";
         (Code::InvalidManifest, "it runs rqlite, but the release's database comes from its values", hint)
     } else {
-        let other = known.get(&manifest.identity(None))?;
+        let other = repeated?;
         if other.is_prerendered() {
             (Code::DuplicateObject, "it is there twice", "remove one of them")
         } else if other.is_from_built_in_template() {

@@ -32,14 +32,15 @@ pub(super) fn run<'a>(application: &'a Application, target: &Target) -> Result<S
     let files: Vec<_> = application.files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
     let sources: HashMap<_, _> = files.iter().map(|(name, text)| (*name, Sources::read(text))).collect();
     let template = |file: &str, line: usize| sources.get(file)?.template_at(line);
-    let (manifests, lines) = objects::read_files(files.iter().copied()).map_err(|findings| {
-        let mut findings = reading_findings(&files, findings);
-        for finding in &mut findings {
-            let template = finding.location.as_ref().and_then(|at| template(&at.source, at.line));
-            name_template(finding, template);
-        }
-        findings
-    })?;
+    let (manifests, lines) =
+        objects::read_files(files.iter().copied(), Some(&target.namespace)).map_err(|findings| {
+            let mut findings = reading_findings(&files, findings);
+            for finding in &mut findings {
+                let template = finding.location.as_ref().and_then(|at| template(&at.source, at.line));
+                name_template(finding, template);
+            }
+            findings
+        })?;
     let templates: Vec<_> = manifests.iter().zip(&lines).map(|(it, line)| template(&it.template, *line)).collect();
     let manifests: Vec<_> = manifests.iter().map(|manifest| for_release(manifest, target)).collect();
     let document = |(manifest, template): (&Manifest, Option<&str>)| {

@@ -1,11 +1,10 @@
 //! Reads Kubernetes objects from text. Every manifest that rqchart handles is made here.
 
-use std::collections::HashMap;
-use std::collections::hash_map::Entry;
-
 use rqchart_core::internal::diagnostic::{Code, Finding, MAX_FINDINGS, dotted};
 use serde_json::Value;
 
+use super::duplicates::{self, Duplicate};
+use super::hook::{self, Hook};
 use super::{Manifest, documents, release_namespace, text};
 use crate::findings::limited;
 use crate::values::yaml_text::ManifestFile;
@@ -63,12 +62,15 @@ pub fn parse_text(name: &str, text: &str) -> Result<Vec<Manifest>, Vec<Finding>>
 ///
 /// Those of [`parse_text`]. An object that two of the texts contain is one, too.
 pub fn parse_files<'t>(files: impl IntoIterator<Item = (&'t str, &'t str)>) -> Result<Vec<Manifest>, Vec<Finding>> {
-    read_files(files).map(|(manifests, _)| manifests)
+    read_files(files, None).map(|(manifests, _)| manifests)
 }
 
 /// Parses several texts as [`parse_files`] does, and also returns the first line of each object.
+///
+/// `namespace` is that of the release, if it is known.
 pub(crate) fn read_files<'t>(
     files: impl IntoIterator<Item = (&'t str, &'t str)>,
+    namespace: Option<&str>,
 ) -> Result<(Vec<Manifest>, Vec<usize>), Vec<Finding>> {
     let (mut manifests, mut lines, mut findings) = (Vec::new(), Vec::new(), Vec::new());
     for (name, text) in files {
@@ -97,38 +99,38 @@ pub(crate) fn read_files<'t>(
             }
         }
     }
-    findings.extend(duplicates(&manifests, &lines));
+    findings.extend(duplicate_findings(&manifests, &lines, namespace.or_else(|| release_namespace(&manifests))));
     if findings.is_empty() { Ok((manifests, lines)) } else { Err(limited(findings)) }
 }
 
 /// Returns a finding for each object that is there twice. `lines` are the first lines of the objects.
-fn duplicates(manifests: &[Manifest], lines: &[usize]) -> Vec<Finding> {
-    let namespace = release_namespace(manifests);
-    let mut first_places = HashMap::new();
-    let located = manifests.iter().zip(lines);
-    let findings = located.filter_map(|(manifest, line)| {
-        let place = (manifest.template.as_str(), *line);
-        let (file, first_line) = match first_places.entry(manifest.identity(namespace)) {
-            Entry::Vacant(entry) => {
-                entry.insert(place);
-                return None;
-            }
-            Entry::Occupied(entry) => *entry.get(),
+fn duplicate_findings(manifests: &[Manifest], lines: &[usize], namespace: Option<&str>) -> Vec<Finding> {
+    let is_hook = |manifest: &Manifest| Hook(manifest).events().next().is_some();
+    let finding = |Duplicate { earlier, later }| {
+        let place = |index: usize| format!("{}, line {}", manifests[index].template, lines[index]);
+        let Manifest { kind, name, .. } = &manifests[later];
+        let message = format!("{kind}/{name} is in {}, and again in {}", place(earlier), place(later));
+        let hint = if is_hook(&manifests[earlier]) || is_hook(&manifests[later]) {
+            "rename or remove one of them. Only hooks of different events can share a name"
+        } else {
+            "remove one of them"
         };
-        let Manifest { template, kind, name, .. } = manifest;
-        let message = format!("{kind}/{name} is in {file}, line {first_line}, and again in {template}, line {line}");
-        Some(Finding::error(Code::InvalidManifest, "", message).with_hint("remove one of them"))
-    });
-    findings.collect()
+        Finding::error(Code::InvalidManifest, "", message).with_hint(hint)
+    };
+    duplicates::find(manifests, namespace, is_hook).into_iter().map(finding).collect()
 }
 
-/// Returns the items of a `List` object and of the lists in it, or the object itself.
+/// Returns the items of a `List` object and of the lists in it, or the object itself. The items of a hook become hooks.
 pub(crate) fn list_items(mut object: Value) -> Vec<Value> {
     let is_list = object["kind"].as_str().is_some_and(|kind| kind.ends_with("List"));
-    match object.get_mut("items") {
+    let mut items: Vec<_> = match object.get_mut("items") {
         Some(Value::Array(items)) if is_list => std::mem::take(items).into_iter().flat_map(list_items).collect(),
-        _ => vec![object],
+        _ => return vec![object],
+    };
+    for item in &mut items {
+        hook::inherit(item, &object);
     }
+    items
 }
 
 /// Returns whether a text is meant as manifests and not as values: its first document that isn't empty has `apiVersion` or
@@ -264,11 +266,13 @@ mod tests {
 
     #[test]
     fn an_object_that_is_there_twice_is_named_with_both_places() {
-        let object = |rest: &str| format!("apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {{name: a{rest}}}\n");
+        let labels = "labels: {helm.sh/chart: rqlite-1.0.0}";
+        let object =
+            |rest: &str| format!("apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {{name: a, {labels}{rest}}}\n");
         let other = format!("---\n{}", object(", namespace: b"));
         let findings = parse_files([("x.yaml", &*object(", namespace: b")), ("y.yaml", &other)]).unwrap_err();
         assert_eq!(findings[0].message, "StatefulSet/a is in x.yaml, line 1, and again in y.yaml, line 2");
-        // Without a namespace, it is in that of the release.
+        // Without a namespace, it is in that of the database.
         assert!(parse_files([("x.yaml", &*object("")), ("y.yaml", &other)]).is_err());
         assert!(parse_files([("x.yaml", &*object(", namespace: c")), ("y.yaml", &other)]).is_ok());
     }

@@ -63,7 +63,10 @@ impl ApplicationChange<'_> {
 
     /// Returns a concern for each Secret that loses a generated value, because it is a hook that the steps create again.
     pub fn replaced_secrets(self, steps: &ApplicationSteps, old_hooks: &[Manifest]) -> Vec<Concern> {
-        let is_due = |hook: &&Manifest| steps.events().flat_map(|it| &it.hooks).any(|it| hook.is_named_by(&it.object));
+        let is_due = |hook: &&Manifest| {
+            let own_events = steps.events().filter(|it| Hook(hook).has_event(&it.event));
+            own_events.flat_map(|it| &it.hooks).any(|it| hook.is_named_by(&it.object))
+        };
         let concern =
             |hook: &Manifest| generated_secrets::concern(old_hooks.iter().find(|old| is_same(old, hook))?, hook);
         let lasting = self.hooks.iter().filter(|hook| !Hook(hook).has_policy("hook-succeeded"));

@@ -1,6 +1,7 @@
 //! Stage 1: reads both sides, whether they are rendered, from files, or from a cluster.
 
 pub(super) mod cluster;
+pub(super) mod controller_fields;
 pub(super) mod defaults;
 pub(super) mod exporter;
 pub(super) mod inventory;

@@ -33,6 +33,11 @@ pub fn has_application_workload(objects: &[Manifest]) -> bool {
     Roles::read(objects).find(ObjectRole::Workload).is_some()
 }
 
+/// Whether an object is a hook, if others have its name too. [`Roles`] then answers for only one of them.
+pub(crate) fn is_hook_among_namesakes(object: &Manifest, roles: &Roles<'_>) -> bool {
+    has_hook_annotation(object) && !object.is_from_built_in_template() && roles.get(object) == Some(ObjectRole::Hook)
+}
+
 /// Removes the hooks from some objects, and returns them.
 pub fn take_hooks(objects: &mut Vec<Manifest>) -> Vec<Manifest> {
     if !objects.iter().any(has_hook_annotation) {

@@ -43,7 +43,7 @@ pub(super) fn findings(
 ) -> Vec<Finding> {
     let outside = Outside::Release { topology, names: ExternalNames::new(topology).with_texts(custom) };
     let mut checker = Checker::new(manifests, outside);
-    checker.check_duplicates(manifests);
+    checker.check_duplicates(manifests, &topology.namespace);
     for manifest in manifests {
         checker.check_namespace(manifest, &topology.namespace);
         checker.check_manifest(manifest);

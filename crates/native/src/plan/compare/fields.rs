@@ -15,6 +15,7 @@ use super::display::{abridged, is_built_in_file, shortened};
 use super::immutable;
 use crate::Manifest;
 use crate::objects::ManifestExt as _;
+use crate::objects::hook::Hook;
 use crate::objects::views::millis;
 use crate::objects::{as_text, by_identity};
 use crate::plan::read::defaults;
@@ -118,7 +119,8 @@ pub(crate) fn changed_objects<'a>([old_roles, new_roles]: &[Roles<'a>; 2], versi
     let mut changes: Vec<_> = new
         .iter()
         .filter_map(|new| {
-            let Some(old) = existing.get(&new.identity(None)) else {
+            let namesake = existing.get(&new.identity(None));
+            let Some(old) = namesake.and_then(|it| Hook(new).counterpart(it, old, new_roles.objects())) else {
                 return Some(changed(new, Fate::Added, Difference { new: Some(&new.object), ..Difference::default() }));
             };
             let mut comparison = Comparison {

@@ -8,10 +8,12 @@ use std::collections::{HashMap, HashSet};
 use rqchart_core::internal::plan::HasKind as _;
 use serde_json::{Map, Value, json};
 
+use super::controller_fields::without_controller_fields;
 use super::defaults;
 use super::last_applied::{LAST_APPLIED, last_applied, managed_parts, restore_dropped, was_applied};
 use super::owners::has_helm_mark;
 use crate::Manifest;
+use crate::objects::hook::Hook;
 use crate::objects::views::{ObjectExt, ObjectView, StatefulSetView};
 use crate::objects::{ManifestExt as _, by_identity, with_object};
 use crate::releases::running::is_database;
@@ -36,7 +38,7 @@ const MANAGED_BY: &str = "/metadata/labels/app.kubernetes.io~1managed-by";
 pub(crate) fn normalize_old(old: &[Manifest], new: &[Manifest], namespace: Option<&str>) -> Vec<Manifest> {
     let releases: HashSet<_> =
         new.iter().chain(old.iter().filter(|it| it.is_kind("StatefulSet"))).filter_map(Manifest::release).collect();
-    let new = by_identity(new);
+    let (new_objects, new) = (new, by_identity(new));
     // Objects that only show the state of the cluster. They are not removed if the new objects lack them.
     let is_observation = |manifest: &Manifest| match manifest.known_kind() {
         "Pod" | "StorageClass" => true,
@@ -51,11 +53,13 @@ pub(crate) fn normalize_old(old: &[Manifest], new: &[Manifest], namespace: Optio
     let normalized = |manifest: &Manifest| {
         let counterpart = new.get(&manifest.identity(namespace)).copied();
         let object = if manifest.is_live() {
+            // Several hooks can have this name. The object in the cluster was made from the one with its events.
+            let counterpart = counterpart.map(|it| Hook(manifest).counterpart(it, new_objects, &[]).unwrap_or(it));
             without_defaults(manifest, counterpart)
         } else {
             without_status(manifest.object.clone())
         };
-        with_object(manifest, object, namespace)
+        with_object(manifest, without_controller_fields(manifest, object), namespace)
     };
     let is_generated = generated(old);
     let is_written = |manifest: &&Manifest| !is_generated(manifest) || new.contains_key(&manifest.identity(namespace));
@@ -78,7 +82,7 @@ pub(crate) fn normalize_new(new: &[Manifest], namespace: Option<&str>) -> Vec<Ma
     let normalized = |manifest: &Manifest| {
         let object = manifest.object.clone();
         let object = if manifest.is_live() { without_server_metadata(object) } else { without_status(object) };
-        with_object(manifest, object, namespace)
+        with_object(manifest, without_controller_fields(manifest, object), namespace)
     };
     let is_generated = generated(new);
     new.iter().filter(|manifest| !is_generated(manifest)).map(normalized).collect()
@@ -121,8 +125,8 @@ fn without_defaults(manifest: &Manifest, new: Option<&Manifest>) -> Value {
         if manifest.is_custom_resource() {
             restore_dropped(&mut object, manifest);
         }
-        let references: Vec<Value> =
-            std::iter::once(new.object.clone()).chain(last_applied(manifest, new)).map(with_data_keys).collect();
+        let applied = last_applied(manifest, new).into_iter().map(|part| without_controller_fields(manifest, part));
+        let references: Vec<Value> = std::iter::once(new.object.clone()).chain(applied).map(with_data_keys).collect();
         object = retain_fields(object, &references.iter().collect::<Vec<_>>());
         // The last apply may have spelled out defaults, as after `kubectl get | kubectl apply`. The server fills them in again.
         if defaults::are_known(manifest) {

@@ -10,10 +10,10 @@ use rqchart_core::plan::ObjectRef;
 
 use super::outside::Outside;
 use crate::findings::with_field;
-use crate::objects::Manifest;
 use crate::objects::ManifestExt as _;
 use crate::objects::index::Index;
 use crate::objects::workloads::Workloads;
+use crate::objects::{Manifest, are_neighbours};
 use crate::releases::roles::Roles;
 
 /// What to do about an old name.
@@ -59,8 +59,8 @@ impl ObjectFinding {
 pub(super) struct Checker<'a> {
     /// The objects by kind and name.
     pub(super) objects: Index<'a>,
-    /// The Secrets that controllers create for objects.
-    created_secrets: BTreeSet<&'a str>,
+    /// The objects for which a controller creates a Secret, by the kind and name of that.
+    creators: Index<'a>,
     pub(super) workloads: Workloads<'a>,
     manifests: &'a [Manifest],
     /// Few checks need them.
@@ -71,14 +71,16 @@ pub(super) struct Checker<'a> {
 
 impl<'a> Checker<'a> {
     pub(super) fn new(manifests: &'a [Manifest], outside: Outside<'a>) -> Self {
-        let mut objects = Index::default();
+        let (mut objects, mut creators) = (Index::default(), Index::default());
         for manifest in manifests {
             objects.add(manifest.known_kind(), &manifest.name, manifest);
+            if let Some(secret) = created_secret(manifest) {
+                creators.add("Secret", secret, manifest);
+            }
         }
-        let created_secrets = manifests.iter().filter_map(created_secret).collect();
         Self {
             objects,
-            created_secrets,
+            creators,
             workloads: Workloads::new(manifests),
             manifests,
             roles: OnceCell::new(),
@@ -91,9 +93,22 @@ impl<'a> Checker<'a> {
         self.roles.get_or_init(|| Roles::read(self.manifests))
     }
 
-    /// Returns whether an object is among the manifests, or is created for one of them.
-    pub(super) fn has(&self, kind: &str, name: &str) -> bool {
-        !self.objects.get(kind, name).is_empty() || kind == "Secret" && self.created_secrets.contains(name)
+    /// Returns the object that `user` means by a kind and name: the one in its own namespace.
+    pub(super) fn find(&self, user: &Manifest, kind: &str, name: &str) -> Option<&'a Manifest> {
+        self.objects.get(kind, name).iter().copied().find(|object| self.share_namespace(user, object))
+    }
+
+    /// Returns whether an object that `user` names is among the manifests, or is created for one of them.
+    pub(super) fn has(&self, user: &Manifest, kind: &str, name: &str) -> bool {
+        self.find(user, kind, name).is_some()
+            || self.creators.get(kind, name).iter().any(|creator| self.share_namespace(user, creator))
+    }
+
+    /// An object without a namespace is in that of the release.
+    pub(super) fn share_namespace(&self, one: &Manifest, other: &Manifest) -> bool {
+        let Outside::Release { topology, .. } = &self.outside else { return are_neighbours(one, other) };
+        let [one, other] = [one, other].map(|object| object.namespace.as_deref().unwrap_or(&topology.namespace));
+        one == other
     }
 
     pub(super) fn error(&mut self, code: Code, manifest: &Manifest, message: &str) {
@@ -162,9 +177,13 @@ impl<'a> Checker<'a> {
 
     /// Returns whether such an object is in another namespace than the release. Nothing is known about its neighbours there.
     pub(super) fn is_elsewhere(&self, manifest: &Manifest) -> bool {
+        !(manifest.is_from_built_in_template() || manifest.is_extra()) && self.has_other_namespace(manifest)
+    }
+
+    /// Returns whether the release's namespace is known, and an object names another one.
+    pub(super) fn has_other_namespace(&self, manifest: &Manifest) -> bool {
         let Outside::Release { topology, .. } = &self.outside else { return false };
-        !(manifest.is_from_built_in_template() || manifest.is_extra())
-            && manifest.namespace.as_deref().is_some_and(|namespace| namespace != &*topology.namespace)
+        manifest.namespace.as_deref().is_some_and(|namespace| namespace != &*topology.namespace)
     }
 
     /// Returns the name that kustomize has given to an object, if it is among the manifests.

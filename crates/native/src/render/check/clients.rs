@@ -70,7 +70,7 @@ impl Checker<'_> {
     /// Whether a workload or its configuration has the database's address, or the Secret with its users.
     fn names_database(&self, voters: &Manifest, workload: &Manifest) -> bool {
         let (used, users) = (used_objects(workload.pod()), voters.as_set().template().users_volume().secret_name());
-        let configs = used.iter().flat_map(|(kind, name)| self.objects.get(kind, name).iter().copied());
+        let configs = used.iter().filter_map(|(kind, name)| self.find(workload, kind, name));
         let has_address = |service: &str| configs.chain([workload]).any(|it| has_host(it, service));
         users.is_some_and(|name| used.contains(&("Secret", name)))
             || self.roles().find(ObjectRole::ClientService).is_some_and(|service| has_address(&service.name))

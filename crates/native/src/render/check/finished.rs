@@ -62,7 +62,7 @@ pub fn take_uploads(finished: &mut Finished) -> Vec<Upload> {
 /// assert_eq!(checked.findings[0].message, "Deployment web: the container a mounts a volume \"data\" that doesn't exist");
 /// ```
 pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finished {
-    let (mut manifests, lines) = match objects::read_files(files.iter().copied()) {
+    let (mut manifests, lines) = match objects::read_files(files.iter().copied(), None) {
         Ok(found) => found,
         Err(findings) => {
             return Finished { findings: reading_findings(files, findings), ..Finished::default() };

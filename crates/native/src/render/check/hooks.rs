@@ -1,5 +1,7 @@
 //! Checks the annotations of Helm's hooks, and warns of hooks that another tool runs at the wrong time.
 
+use std::collections::HashSet;
+
 use rqchart_core::diagnostic::{Code, Finding, Rule};
 use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::manual::MANUAL;
@@ -91,6 +93,9 @@ pub fn helm_findings(objects: &[Manifest]) -> Vec<Finding> {
 /// Returns a warning for manifests that are printed, if they have hooks that run a pod.
 pub fn kubectl_warning(objects: &[Manifest]) -> Option<String> {
     let hooks = parts(objects).hooks.into_iter().filter(|hook| Hook(hook).runs());
+    // Hooks of different events can share a name.
+    let mut seen = HashSet::new();
+    let hooks = hooks.filter(|hook| seen.insert(hook.identity(None)));
     let names: Vec<_> = hooks.map(|hook| hook.reference().to_string()).collect();
     names.first()?;
     Some(format!(

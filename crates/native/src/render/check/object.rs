@@ -1,7 +1,5 @@
 //! Checks that every object gets, and the choice of further ones by its kind.
 
-use std::collections::BTreeMap;
-
 use rqchart_core::diagnostic::Code;
 use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::plan::HasKind as _;
@@ -14,7 +12,9 @@ use super::checker::{Checker, ObjectFinding};
 use crate::findings::with_field;
 use crate::objects::Manifest;
 use crate::objects::ManifestExt as _;
+use crate::objects::duplicates::{self, Duplicate};
 use crate::objects::views::{PodView, map};
+use crate::releases::parts::is_hook_among_namesakes;
 
 /// [`Finding::field`] of the error about an object's namespace.
 pub(in crate::render) const NAMESPACE_FIELD: &str = "/metadata/namespace";
@@ -25,6 +25,8 @@ impl<'a> Checker<'a> {
         self.check_size(manifest);
         if let Some(pod) = manifest.pod_template() {
             self.check_pod_template(manifest, PodView(pod));
+        } else if manifest.is_kind("Pod") {
+            self.check_unique_names(manifest, PodView(&manifest.object));
         }
         match manifest.known_kind() {
             "Service" => self.check_service(manifest),
@@ -66,19 +68,16 @@ impl<'a> Checker<'a> {
         }
     }
 
-    pub(super) fn check_duplicates(&mut self, manifests: &[Manifest]) {
-        let mut seen = BTreeMap::new();
-        for manifest in manifests {
-            let id = (manifest.api_group(), &manifest.kind, &manifest.namespace, &manifest.name);
-            match seen.insert(id, &manifest.template) {
-                None => {}
-                Some(other) if *other == manifest.template => {
-                    self.error(Code::DuplicateObject, manifest, "is rendered twice");
-                }
-                Some(other) => {
-                    self.error(Code::DuplicateObject, manifest, &format!("{other} renders the same object"));
-                }
+    pub(super) fn check_duplicates(&mut self, manifests: &[Manifest], release_namespace: &str) {
+        let is_hook = |object: &Manifest| is_hook_among_namesakes(object, self.roles());
+        for Duplicate { earlier, later } in duplicates::find(manifests, Some(release_namespace), is_hook) {
+            let (earlier, later) = (&manifests[earlier], &manifests[later]);
+            if earlier.template == later.template {
+                self.error(Code::DuplicateObject, later, "is rendered twice");
+                continue;
             }
+            self.error(Code::DuplicateObject, later, &format!("{} renders the same object", earlier.template));
+            self.add_hint(&hint_for_same_name(earlier, later));
         }
     }
 
@@ -119,4 +118,19 @@ impl<'a> Checker<'a> {
         self.findings.last_mut().expect("it was just added").finding.notes_mut().field =
             Some(NAMESPACE_FIELD.to_owned());
     }
+}
+
+/// Says what to write if two templates render the same object.
+fn hint_for_same_name(one: &Manifest, other: &Manifest) -> String {
+    let own = match (one.is_from_built_in_template(), other.is_from_built_in_template()) {
+        (true, false) => other,
+        (false, true) => one,
+        _ => return "rename or remove one of them".to_owned(),
+    };
+    let name = if own.is_extra() { format!("{}-app", own.name) } else { "{{ names.fullname }}-app".to_owned() };
+    format!(
+        "the database has this name. In {}, write another, such as `name: {name}`. To change the database's object, use the \
+         setting patches",
+        own.template
+    )
 }

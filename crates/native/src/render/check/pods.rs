@@ -8,13 +8,15 @@ use serde_json::Value;
 
 use super::checker::Checker;
 use super::outside::Outside;
+use crate::objects::ManifestExt as _;
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView, has_labels, list, text};
 use crate::objects::{Manifest, needed_by, needed_objects};
 
 impl Checker<'_> {
     pub(super) fn check_pod_template(&mut self, manifest: &Manifest, pod: PodView<'_>) {
         self.check_own_selector(manifest, pod);
-        self.check_volumes_and_containers(manifest, pod);
+        self.check_unique_names(manifest, pod);
+        self.check_containers(manifest, pod);
         self.check_scripts(manifest, pod);
         match self.outside {
             Outside::Release { topology, .. } => {
@@ -25,7 +27,7 @@ impl Checker<'_> {
             }
             Outside::Cluster(_) => {
                 for (kind, name) in needed_objects(pod.json()) {
-                    if !self.has(kind, name) {
+                    if !self.has(manifest, kind, name) {
                         self.may_exist(manifest, kind, name);
                     }
                 }
@@ -43,30 +45,32 @@ impl Checker<'_> {
         }
     }
 
-    fn check_volumes_and_containers(&mut self, manifest: &Manifest, pod: PodView<'_>) {
-        let claims = manifest.as_set().claim_templates().filter_map(|claim| claim.metadata()["name"].as_str());
-        let mut volumes = BTreeSet::new();
-        for name in pod.volumes().filter_map(|volume| text(volume, "/name")).chain(claims) {
-            if !volumes.insert(name) {
-                self.error(Code::DuplicateObject, manifest, &format!("two volumes are named {name:?}"));
-            }
+    /// Checks that no volume, container or mount path is there twice.
+    pub(super) fn check_unique_names(&mut self, manifest: &Manifest, pod: PodView<'_>) {
+        // Kubernetes accepts a volume with the name of a claim template, and ignores it. Users can't correct the chart of others.
+        let claims = claim_names(manifest).filter(|_| !manifest.is_prerendered());
+        let volumes = repeated(volume_names(pod).chain(claims)).map(|name| format!("two volumes are named {name:?}"));
+        let containers = repeated(pod.all_containers().map(ContainerView::name));
+        let containers = containers.map(|name| format!("two containers are named {name:?}"));
+        let mounts = pod.all_containers().flat_map(|container| {
+            let paths = repeated(container.mounts().filter_map(|mount| text(mount, "/mountPath")));
+            paths.map(move |path| format!("the container {} mounts two volumes at {path:?}", container.name()))
+        });
+        for message in volumes.chain(containers).chain(mounts) {
+            self.error(Code::DuplicateObject, manifest, &message);
+            self.add_hint("change or remove one of them");
         }
-        let mut names = BTreeSet::new();
+    }
+
+    fn check_containers(&mut self, manifest: &Manifest, pod: PodView<'_>) {
+        let volumes: BTreeSet<_> = volume_names(pod).chain(claim_names(manifest)).collect();
         for container in pod.all_containers() {
-            let name = container.name();
-            if !names.insert(name) {
-                self.error(Code::DuplicateObject, manifest, &format!("two containers are named {name:?}"));
-            }
-            let mut paths = BTreeSet::new();
             for mount in container.mounts() {
                 let volume = text(mount, "/name").unwrap_or_default();
                 if !volumes.contains(volume) {
-                    let message = format!("the container {name} mounts a volume {volume:?} that doesn't exist");
+                    let message =
+                        format!("the container {} mounts a volume {volume:?} that doesn't exist", container.name());
                     self.error(Code::DanglingReference, manifest, &message);
-                }
-                if let Some(path) = text(mount, "/mountPath").filter(|path| !paths.insert(*path)) {
-                    let message = format!("the container {name} mounts two volumes at {path:?}");
-                    self.error(Code::DuplicateObject, manifest, &message);
                 }
             }
             self.check_probes(manifest, container);
@@ -112,9 +116,9 @@ impl Checker<'_> {
         for source in containers().flat_map(|it| list(it, "/envFrom")).chain(variables).chain(volumes) {
             let key = ["configMapKeyRef", "secretKeyRef"].iter().find_map(|field| source[field]["key"].as_str());
             for (kind, name) in needed_by(source) {
-                let rendered = self.objects.get(kind, name).iter().find(|it| it.namespace == manifest.namespace);
+                let rendered = self.find(manifest, kind, name);
                 // Kubernetes fills the Secrets of other types.
-                let lacks = |it: &&Manifest, key: &str| {
+                let lacks = |it: &Manifest, key: &str| {
                     it.text("/type").is_none_or(|it| it == "Opaque")
                         && ["data", "stringData", "binaryData"].iter().all(|field| it.object[field].get(key).is_none())
                 };
@@ -139,11 +143,8 @@ impl Checker<'_> {
     fn is_missing(&self, manifest: &Manifest, kind: &str, name: &str) -> bool {
         // Kubernetes creates these in each namespace.
         let is_everywhere = matches!((kind, name), ("ConfigMap", "kube-root-ca.crt") | ("ServiceAccount", "default"));
-        let rendered = self.objects.get(kind, name);
-        let is_near = rendered.is_empty()
-            || rendered.iter().any(|it| it.namespace.is_none() || it.namespace == manifest.namespace);
         !(is_everywhere
-            || self.has(kind, name) && is_near
+            || self.has(manifest, kind, name)
             || self.is_named_by_settings(name)
             || self.is_foreign(manifest, name))
     }
@@ -160,8 +161,7 @@ impl Checker<'_> {
             for mount in mounts {
                 let volume = volumes.get(&text(mount, "/name"));
                 let name = volume.and_then(|volume| text(volume, "/configMap/name")).unwrap_or_default();
-                let config_map =
-                    self.objects.get("ConfigMap", name).iter().copied().find(|it| it.namespace == manifest.namespace);
+                let config_map = self.find(manifest, "ConfigMap", name);
                 let (Some(volume), Some(config_map), Some(path)) = (volume, config_map, text(mount, "/mountPath"))
                 else {
                     continue;
@@ -189,6 +189,20 @@ impl Checker<'_> {
             self.error(Code::DanglingReference, manifest, &message);
         }
     }
+}
+
+fn volume_names(pod: PodView<'_>) -> impl Iterator<Item = &str> {
+    pod.volumes().filter_map(|volume| text(volume, "/name"))
+}
+
+fn claim_names(manifest: &Manifest) -> impl Iterator<Item = &str> {
+    manifest.as_set().claim_templates().filter_map(|claim| claim.metadata()["name"].as_str())
+}
+
+/// Returns each name that has come before.
+fn repeated<'n>(names: impl Iterator<Item = &'n str>) -> impl Iterator<Item = &'n str> {
+    let mut seen = BTreeSet::new();
+    names.filter(move |name| !seen.insert(*name))
 }
 
 /// Returns the words of all commands of a container, also those of shell scripts in them.

@@ -18,7 +18,7 @@ impl Checker<'_> {
     pub(super) fn check_policies(&mut self, voters: &Manifest) {
         let Outside::Cluster(cluster) = &self.outside else { return };
         let Some(release) = cluster.releases.get(&voters.name) else { return };
-        let readers = release.readers().and_then(|name| self.objects.get("StatefulSet", &name).first().copied());
+        let readers = release.readers().and_then(|name| self.find(voters, "StatefulSet", &name));
         let pairs = readers.into_iter().flat_map(|readers| [(readers, voters), (voters, readers)]);
         for (from, to) in [(voters, voters)].into_iter().chain(pairs) {
             for port in PORTS {
@@ -51,7 +51,8 @@ impl Checker<'_> {
                 list(policy, "/spec/policyTypes").any(|it| it == direction)
             }
         };
-        let policies = self.workloads.policies.get(&set.kind, &set.name).iter().map(|policy| &policy.object);
+        let policies = self.workloads.policies.get(&set.kind, &set.name).iter();
+        let policies = policies.filter(|policy| self.share_namespace(policy, set)).map(|policy| &policy.object);
         let mut policies = policies.filter(limits).peekable();
         policies.peek().is_none() || policies.any(|policy| list(policy, &rules).any(&is_match))
     }

@@ -32,12 +32,13 @@ impl Checker<'_> {
     /// Checks the Service that traffic is routed to. `port` is the number or the name of its port.
     fn check_backend(&mut self, manifest: &Manifest, name: Option<&str>, port: Option<&Value>) {
         let (Some(name), Some(port)) = (name, port) else { return };
-        let Some(&service) = self.objects.get("Service", name).first() else {
+        let Some(service) = self.find(manifest, "Service", name) else {
             if self.may_exist(manifest, "Service", name) || self.is_foreign(manifest, name) {
                 return;
             }
             let message = format!("routes to a Service {name:?} that is not rendered");
-            return self.error(Code::DanglingReference, manifest, &message);
+            let report = if self.has_other_namespace(manifest) { Self::error_unless_extra } else { Self::error };
+            return report(self, Code::DanglingReference, manifest, &message);
         };
         let mut ports = list(&service.object, "/spec/ports").flat_map(|port| [port.get("port"), port.get("name")]);
         if !ports.any(|known| known == Some(port)) {
@@ -49,7 +50,7 @@ impl Checker<'_> {
     pub(super) fn check_headless_service(&mut self, manifest: &Manifest) {
         if matches!(self.outside, Outside::Release { .. }) && !manifest.is_from_built_in_template() {
             // Only the pods of the database need DNS names.
-            let is_missing = |name: &&str| !(name.is_empty() || self.has("Service", name));
+            let is_missing = |name: &&str| !(name.is_empty() || self.has(manifest, "Service", name));
             if let Some(name) = manifest.as_set().service_name().filter(is_missing) {
                 self.warning(Code::DanglingReference, manifest, &format!("there is no Service {name:?}"));
             }
@@ -59,10 +60,10 @@ impl Checker<'_> {
             (None, Outside::Cluster(_)) => return, // Kubernetes doesn't need one
             (name, _) => name.unwrap_or_default(),
         };
-        if !self.has("Service", name) && self.may_exist(manifest, "Service", name) {
+        if !self.has(manifest, "Service", name) && self.may_exist(manifest, "Service", name) {
             return;
         }
-        if !self.objects.get("Service", name).iter().any(|service| service.text("/spec/clusterIP") == Some("None")) {
+        if self.find(manifest, "Service", name).is_none_or(|service| service.text("/spec/clusterIP") != Some("None")) {
             let message = format!("there is no headless Service {name:?}");
             self.error_unless_extra(Code::DanglingReference, manifest, &message);
         }
@@ -72,8 +73,8 @@ impl Checker<'_> {
     pub(super) fn check_scale_target(&mut self, manifest: &Manifest) {
         let field = |name: &str| manifest.text(&format!("/spec/scaleTargetRef/{name}")).unwrap_or_default();
         let (kind, name) = (field("kind"), field("name"));
-        match self.objects.get(kind, name).first().copied() {
-            None if self.may_exist(manifest, kind, name) => {}
+        match self.find(manifest, kind, name) {
+            None if self.may_exist(manifest, kind, name) || self.is_elsewhere(manifest) => {}
             None => {
                 let message = format!("scales a {kind} {name:?} that is not rendered");
                 self.error_unless_extra(Code::DanglingReference, manifest, &message);

@@ -27,7 +27,7 @@ impl Checker<'_> {
     fn check_selected_pod(&mut self, manifest: &Manifest) {
         let pod = manifest.text("/spec/selector/statefulset.kubernetes.io~1pod-name");
         let Some((set, _)) = pod.and_then(|pod| pod.rsplit_once('-')) else { return };
-        if !self.has("StatefulSet", set) {
+        if !self.has(manifest, "StatefulSet", set) {
             self.may_exist(manifest, "StatefulSet", set);
         }
     }
@@ -36,7 +36,7 @@ impl Checker<'_> {
     fn check_certificate(&mut self, manifest: &Manifest) {
         let names: Vec<_> = list(&manifest.object, "/spec/dnsNames").filter_map(Value::as_str).collect();
         let missing = names.iter().find_map(|name| {
-            let current = self.current_dns_name(name, manifest.namespace.as_deref()?)?;
+            let current = self.current_dns_name(manifest, name)?;
             (!names.contains(&current.as_str())).then_some((name, current))
         });
         if let Some((old, current)) = missing {
@@ -49,13 +49,14 @@ impl Checker<'_> {
     }
 
     /// Returns the DNS name that a Service has here. `None` if the name isn't that of a Service among the manifests.
-    fn current_dns_name(&self, name: &str, namespace: &str) -> Option<String> {
+    fn current_dns_name(&self, certificate: &Manifest, name: &str) -> Option<String> {
+        let namespace = certificate.namespace.as_deref()?;
         let (wildcard, name) = name.strip_prefix("*.").map_or(("", name), |name| ("*.", name));
         let (service, rest) = name.split_once('.')?;
         let (_, domain) = rest.split_once('.').filter(|(_, domain)| domain.split('.').next() == Some("svc"))?;
         let service = match self.new_name("Service", service) {
             Some(new_name) => new_name,
-            None if self.has("Service", service) => service.to_owned(),
+            None if self.has(certificate, "Service", service) => service.to_owned(),
             None => return None,
         };
         Some(format!("{wildcard}{service}.{namespace}.{domain}"))

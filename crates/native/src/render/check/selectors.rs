@@ -8,7 +8,7 @@ use super::checker::Checker;
 use super::outside::Outside;
 use crate::objects::Manifest;
 use crate::objects::ManifestExt as _;
-use crate::objects::views::{ContainerView, ObjectExt as _, PodView, Selector, has_labels, list, map, text};
+use crate::objects::views::{ContainerView, Labels, ObjectExt as _, PodView, Selector, has_labels, list, map, text};
 use crate::objects::workloads::{ADDED_TO_PODS, pod_labels};
 use crate::releases::roles::ObjectRole;
 use crate::releases::running::{is_database, scripts_of};
@@ -23,7 +23,7 @@ impl<'a> Checker<'a> {
             }
             return;
         }
-        if let Some([one, other]) = selected_databases(manifest, self.workloads.candidates(&selector).iter().copied()) {
+        if let Some([one, other]) = selected_databases(manifest, self.candidates(manifest, &selector)) {
             let message = format!(
                 "selects the pods of two databases, the StatefulSets {} and {}, so some reads and writes go to the wrong one",
                 one.name, other.name
@@ -32,8 +32,8 @@ impl<'a> Checker<'a> {
             self.add_hint("render each with a release name of its own, or give each its own namespace: kustomize doesn't rename labels");
         }
         selector.retain(|key, _| !ADDED_TO_PODS.contains(&key.as_str()));
-        let selected = self.workloads.candidates(&selector).iter().filter(|it| has_labels(pod_labels(it), &selector));
-        let pods: Vec<_> = selected.copied().map(PodView::template_of).collect();
+        let selected = self.candidates(manifest, &selector).filter(|it| has_labels(pod_labels(it), &selector));
+        let pods: Vec<_> = selected.map(PodView::template_of).collect();
         let Some(&pod) = pods.first() else { return self.selects_nothing(manifest) };
         let ports = pods.iter().flat_map(|pod| pod.all_containers()).flat_map(ContainerView::ports);
         let ports: Vec<&str> = ports.filter_map(|port| text(port, "/name")).collect();
@@ -50,6 +50,11 @@ impl<'a> Checker<'a> {
         }
     }
 
+    /// Returns the workloads in a Service's namespace that its selector may match.
+    fn candidates(&self, service: &Manifest, selector: &Labels) -> impl Iterator<Item = &'a Manifest> {
+        self.workloads.candidates(selector).iter().copied().filter(|workload| self.share_namespace(service, workload))
+    }
+
     fn is_for_clients(&self, service: &Manifest) -> bool {
         self.roles().get(service) == Some(ObjectRole::ClientService) && service.service_type() != "ExternalName"
     }
@@ -62,7 +67,8 @@ impl<'a> Checker<'a> {
 
     /// Returns the objects whose pods a selector matches. If there are none, adds a finding.
     pub(super) fn selected_by(&mut self, manifest: &Manifest) -> Vec<&'a Manifest> {
-        let selected = self.workloads.selected_by(manifest);
+        let mut selected = self.workloads.selected_by(manifest);
+        selected.retain(|workload| self.share_namespace(manifest, workload));
         if selected.is_empty() {
             self.selects_nothing(manifest);
         }
@@ -81,7 +87,7 @@ impl<'a> Checker<'a> {
         for owner in self.selected_by(manifest) {
             let is_second_budget = |other: &&Manifest| {
                 other.name != manifest.name
-                    && other.namespace == manifest.namespace
+                    && self.share_namespace(other, manifest)
                     && Selector(&other.spec()["selector"]).matches(pod_labels(owner))
             };
             // If one of the two comes from extraObjects, only that one is reported.

@@ -136,15 +136,21 @@ fn duplicate_names_in_a_pod() {
             "volumeClaimTemplates: [{metadata: {name: data}}]",
             "volumeClaimTemplates: [{metadata: {name: data}}, {metadata: {name: users}}]"
         ),
-        [r#"error[duplicate-object]: StatefulSet db: two volumes are named "users" (t)"#]
+        [
+            r#"error[duplicate-object]: StatefulSet db: two volumes are named "users" (t) (change or remove one of them)"#
+        ]
     );
     assert_eq!(
         findings("{name: first}", "{name: db}"),
-        [r#"error[duplicate-object]: StatefulSet db: two containers are named "db" (t)"#]
+        [
+            r#"error[duplicate-object]: StatefulSet db: two containers are named "db" (t) (change or remove one of them)"#
+        ]
     );
     assert_eq!(
         findings("mountPath: /users", "mountPath: /data"),
-        [r#"error[duplicate-object]: StatefulSet db: the container db mounts two volumes at "/data" (t)"#]
+        [
+            r#"error[duplicate-object]: StatefulSet db: the container db mounts two volumes at "/data" (t) (change or remove one of them)"#
+        ]
     );
 }
 
@@ -313,4 +319,23 @@ fn kubernetes_limits_the_size_of_data_and_annotations() {
         findings("", &format!("apiVersion: v1\nkind: Service\n{annotations}\n")),
         ["error[invalid-manifest]: Service big: has 257 KiB of annotations, and Kubernetes allows 256 (t)"]
     );
+}
+
+#[test]
+fn objects_find_only_those_of_their_own_namespace() {
+    let route = "apiVersion: gateway.networking.k8s.io/v1\nkind: HTTPRoute\nmetadata: {name: db, namespace: default}\n\
+                 spec: {rules: [{backendRefs: [{name: db-headless, port: 4001}]}]}\n";
+    let moved = findings(
+        "{name: db-headless, namespace: default}\nspec:\n",
+        &format!(
+            "{{name: other, namespace: default}}\n---\n{route}---\napiVersion: v1\nkind: Service\nmetadata: {{name: db-headless, namespace: edge}}\nspec:\n"
+        ),
+    );
+    for expected in [
+        "routes to a Service \"db-headless\" that is not",
+        "no headless Service",
+        "db-headless: its selector matches no pods",
+    ] {
+        assert!(moved.iter().any(|finding| finding.contains(expected)), "{expected}: {moved:#?}");
+    }
 }
