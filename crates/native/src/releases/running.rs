@@ -20,10 +20,11 @@ pub struct RunningRelease {
 
 /// Returns the rqlite releases that the objects belong to, in their order.
 pub fn running_releases(objects: &[Manifest]) -> Vec<RunningRelease> {
+    let common_namespace = release_namespace(objects);
     let mut releases = Vec::new();
     for object in objects.iter().filter(|object| object.has_rqlite_label() || is_database(object)) {
         let Some(name) = object.release() else { continue };
-        let namespace = object.namespace.as_deref().or_else(|| release_namespace(objects));
+        let namespace = object.namespace.as_deref().or(common_namespace);
         let release = RunningRelease { name: name.to_owned(), namespace: namespace.map(str::to_owned) };
         if !releases.contains(&release) {
             releases.push(release);
