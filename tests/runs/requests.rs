@@ -42,11 +42,11 @@ fn the_numbers_of_requests_and_round_trips_stay() {
         })
     };
     let expected = [
-        ("apply --app 1", "287 in 118 round trips; scripts: 11, revisions: 2"),
-        ("apply --app 2", "229 in 87 round trips; scripts: 7, revisions: 1"),
-        ("apply --app 2", "88 in 9 round trips; scripts: 2, revisions: 1"), // it records that the version is ready
-        ("apply --app 2", "86 in 7 round trips; scripts: 2, revisions: 1"),
-        ("apply --app 3 --no-hooks", "128 in 24 round trips; scripts: 4, revisions: 1"),
+        ("apply --app 1", "249 in 85 round trips; scripts: 11, revisions: 2"),
+        ("apply --app 2", "197 in 64 round trips; scripts: 6, revisions: 1"),
+        ("apply --app 2", "87 in 7 round trips; scripts: 2, revisions: 1"), // it records that the version is ready
+        ("apply --app 2", "86 in 6 round trips; scripts: 2, revisions: 1"),
+        ("apply --app 3 --no-hooks", "118 in 12 round trips; scripts: 3, revisions: 1"),
         ("status", "38 in 5 round trips; scripts: 2, revisions: 1"),
     ];
     assert_eq!(expected.map(|(line, _)| cost(line)), expected.map(|(_, cost)| cost));

@@ -3,7 +3,7 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use rqchart::Manifest;
-use rqchart::internal::plan::LAST_APPLIED;
+use rqchart::internal::plan::{LAST_APPLIED, without_controller_fields};
 use rqchart::internal::views::entries;
 use serde_json::Value;
 
@@ -23,5 +23,5 @@ pub(crate) fn for_server(manifest: &Manifest) -> Value {
         // With this, `kubectl apply` and the steps of `plan` can go on from here.
         object["metadata"]["annotations"][LAST_APPLIED] = text.into();
     }
-    object
+    without_controller_fields(manifest, object)
 }
