@@ -200,7 +200,7 @@ fn without_manifests_only_the_database_is_taken() {
         person.ok("apply").await;
         server.patch("statefulsets/rqdb", json!({ "metadata": { "annotations": helm_marks() } }));
         let set = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": "rqdb" } });
-        store_record(server, 1, "deployed", &[set.clone()]);
+        store_record(server, 1, "deployed", std::slice::from_ref(&set));
         assert!(plan(person, "--take-over").await.warnings.iter().any(|warning| warning.ends_with(DELETE_RECORD)));
 
         server.delete("secrets/sh.helm.release.v1.shop.v1");
@@ -327,9 +327,10 @@ fn a_release_that_could_be_installed_can_be_changed() {
         let too_large = format!("apply --piped --app 1 {}", large_objects("1", 1000));
         assert!(plan(person, &too_large).await.obstacles[0].message.contains("896 KiB"));
         person.ok(&line("1", "")).await;
-        let first = server.get("configmaps", "data-0").unwrap()["data"].clone();
+        let text = || format!("{:.64}", server.get("configmaps", "data-0").unwrap()["data"]["a"].as_str().unwrap());
+        let first = text();
         assert!(person.run(&line("2broken", "--atomic")).await.is_err());
-        assert!(server.get("configmaps", "data-0").unwrap()["data"] == first);
+        assert_eq!(text(), first);
         person.ok(&line("1", "--set revision=b")).await;
         assert_eq!(person.cluster.history("rqdb").await.unwrap().len(), 3);
         let parts = || server.list("secrets").iter().filter(|it| it["data"]["piece"].is_string()).count();

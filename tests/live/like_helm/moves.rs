@@ -117,6 +117,8 @@ fn compare(release: &Release, helm: &str, seed: u64) -> Outcome {
     let (steps, left) = play_with_both(release, helm, &commands)?;
     clean_up(release)?;
     let mut revisions = Vec::new();
+    // rqchart creates new ConfigMaps before the hooks. If these fail, the next success deletes them.
+    let mut early = BTreeSet::new();
     for (&(tool, command), own) in commands.iter().zip(steps) {
         let target = revisions.iter().rfind(|(version, _)| *version == command.version);
         let argument =
@@ -127,7 +129,13 @@ fn compare(release: &Release, helm: &str, seed: u64) -> Outcome {
 
         expected.played.hooks.retain(|hook| tool == Tool::Helm || is_expected(command, hook));
         let has_own_objects = command.fault != Fault::None || own.config_maps.contains(&command.version.to_string());
-        let has_no_others = own.config_maps.iter().all(|it| expected.config_maps.contains(it) || left.contains(it));
+        match (tool, command.fault) {
+            (Tool::Rqchart, Fault::Hook("pre", _)) => _ = early.insert(command.version.to_string()),
+            (_, Fault::None) => early.clear(),
+            _ => {}
+        }
+        let has_no_others =
+            own.config_maps.iter().all(|it| [&expected.config_maps, &left, &early].iter().any(|set| set.contains(it)));
         println!("seed {seed}: {tool:?} {command:?}: {:?}", own.played);
         require(own.played == expected.played && has_own_objects && has_no_others, || {
             let describe = |it: &Step| format!("{:?} {:?}\n{}", it.played, it.config_maps, it.output);

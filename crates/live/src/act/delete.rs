@@ -161,9 +161,13 @@ impl Cluster {
             self.write_notes(&[sets.as_slice(), &others].concat(), &kept).await?;
         }
         // Pods need their scripts and addresses while they stop.
-        self.options.step("Stopping the pods");
+        if found.owner.is_none() {
+            self.options.step("Stopping the pods");
+        }
         self.delete_all(known, &sets, &DeleteParams::foreground()).await?;
-        self.options.step("Deleting the other objects");
+        if found.owner.is_none() {
+            self.options.step("Deleting the other objects");
+        }
         self.delete_all(known, &others, &DeleteParams::background()).await?;
         for claim in of_kind(&kept, "PersistentVolumeClaim") {
             let found = self.api.get::<PersistentVolumeClaim>(&claim.name).await?;

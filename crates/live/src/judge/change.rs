@@ -114,7 +114,7 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
     let pending = take_over::check_pending(&facts);
 
     let change = Change::new(plan, desired, options, facts);
-    let mut change = Change { new_secrets, leftovers, kind, application, inherited, ..change };
+    let mut change = Change { new_secrets, inherited, leftovers, kind, application, ..change };
     change.warnings.extend(warnings);
     change.refuse(pending);
     change.refuse(no_password.into_iter().chain(incomplete_users).chain(lost_secrets));

@@ -34,10 +34,7 @@ impl LeftRecord {
             let annotate = kubectl(&format!("annotate {} helm.sh/resource-policy=keep", names.join(" ")));
             format!("Before you run helm upgrade without the database, keep it from being deleted: {annotate}")
         } else {
-            format!(
-                "Delete these objects, or add them to the manifests. Then this says what to do: {}",
-                commands.status()
-            )
+            format!("When these are deleted or taken over, this says what to do: {}", commands.status())
         };
         format!("Keep the record, because Helm still manages {managed}. {next}")
     }

@@ -14,6 +14,7 @@ use crate::connect::kubernetes::{MANAGER, Objects, ordinal, runs_rqlite};
 use crate::error::Result;
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::owner::Owner;
+use crate::observe::revision::RevisionStatus;
 use crate::observe::take_over::TakeOver;
 
 /// The field managers of `kubectl apply`, client-side and server-side.
@@ -25,7 +26,16 @@ impl Run<'_> {
         if !self.journal.takes_over {
             return Ok(());
         }
-        self.save_revision().await?;
+        self.save_revision().await.map_err(|error| error.and("Nothing was changed"))?;
+        if let Err(error) = self.take_objects().await {
+            let result = "No step has run. Correct the cause, and run the command again";
+            return Err(self.end_after(error.after("the take-over has failed"), RevisionStatus::Failed, result).await);
+        }
+        self.journal.takes_over = false;
+        Ok(())
+    }
+
+    async fn take_objects(&self) -> Result<()> {
         let guard = Guard::with(&self.cluster.api, self.guard().await?.ownership.with_take_over());
         let mut objects = self.objects();
         let removed: Vec<_> =
@@ -41,7 +51,6 @@ impl Run<'_> {
             let work: Vec<_> = group.iter().map(|object| self.cluster.options.retry(|| take_one(object))).collect();
             try_join_all(work).await?;
         }
-        self.journal.takes_over = false;
         Ok(())
     }
 }

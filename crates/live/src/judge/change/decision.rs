@@ -215,7 +215,8 @@ impl Change {
     /// Fails if it has an owner or an obstacle.
     pub(crate) fn check_allowed(&self) -> Result<()> {
         if let Some(owner) = &self.owner {
-            return Err(Error::refused(format!("{owner} manages this release, so nothing was changed")));
+            let objects = self.describe_other_tool().unwrap_or_else(|| "this release".to_owned());
+            return Err(Error::refused(format!("{owner} manages {objects}, so nothing was changed")));
         }
         let lines: Vec<_> = self.obstacles.iter().map(ToString::to_string).collect();
         if lines.is_empty() {

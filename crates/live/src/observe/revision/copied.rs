@@ -56,7 +56,7 @@ mod tests {
             manifest(secret)
         };
         assert_eq!(newest([&stored_in("prod")]).as_ref(), Some(&revision));
-        assert!(originals(&[&stored_in("prod")]).is_empty());
+        assert_eq!(originals(&[&stored_in("prod")]), []);
 
         let copy = newest([&stored_in("staging")]).unwrap();
         assert_eq!(

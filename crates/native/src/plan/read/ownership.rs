@@ -7,6 +7,7 @@ mod database;
 mod rules;
 mod tools;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::OnceLock;
 
@@ -84,6 +85,8 @@ pub struct Ownership {
     takes_over: bool,
     /// The desired objects that the chart renders for the database.
     built_in: OnceLock<Vec<ObjectRef>>,
+    /// For each name that pods refer to, the indexes of their workloads in `live`.
+    users: OnceLock<BTreeMap<String, BTreeSet<usize>>>,
 }
 
 impl Ownership {
@@ -106,6 +109,7 @@ impl Ownership {
             neighbours: Vec::new(),
             takes_over: false,
             built_in: OnceLock::new(),
+            users: OnceLock::new(),
         };
         let all = databases(&this.live);
         (this.own, this.others) = all.iter().cloned().partition(|it| this.is_expected(it) || this.is_named(it, &all));
@@ -151,6 +155,7 @@ impl Ownership {
     /// Adds more objects of the namespace: PVCs, and workloads whose pods may use objects of the release.
     pub fn add_live(&mut self, objects: Vec<Manifest>) {
         self.live.extend(objects);
+        self.users.take();
     }
 
     /// Returns the objects of the namespace that it was given.

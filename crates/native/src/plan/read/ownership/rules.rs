@@ -1,5 +1,7 @@
 //! The rules for one object. The strongest evidence comes first: a StatefulSet that runs, another tool, a mark, a creator, and then labels.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use rqchart_core::internal::plan::HasKind as _;
 
 use super::database::Database;
@@ -192,13 +194,27 @@ impl Ownership {
                 return Some(reason);
             }
         }
-        let mut users = self.live.iter().filter(|it| self.is_inside(object) && uses(it, object));
-        if let Some(user) = users.find(|it| !self.is_own_workload(it)) {
+        if let Some(user) = self.users_of(object).find(|it| !self.is_own_workload(it)) {
             return Some(format!("{}/{}{} uses it", user.kind, user.name, self.of_release(user)));
         }
         let has_applied =
             |it: &&Neighbour| !it.is_original && it.applied.iter().flatten().any(|it| is_same(it, object));
         self.neighbours.iter().find(has_applied).map(|it| format!("{} has applied it, too", it.title))
+    }
+
+    /// Returns the workloads and pods that need an object.
+    fn users_of(&self, object: &Manifest) -> impl Iterator<Item = &Manifest> {
+        let users = self.users.get_or_init(|| {
+            let mut users = BTreeMap::<_, BTreeSet<_>>::new();
+            for (index, workload) in self.live.iter().enumerate() {
+                for (_, name) in needed_objects(workload) {
+                    users.entry(name.to_owned()).or_default().insert(index);
+                }
+            }
+            users
+        });
+        let indexes = users.get(&object.name).filter(|_| self.is_inside(object));
+        indexes.into_iter().flatten().map(|index| &self.live[*index]).filter(|workload| uses(workload, object))
     }
 
     fn is_own_workload(&self, workload: &Manifest) -> bool {
@@ -234,9 +250,12 @@ fn belongs_to(owner: &str) -> Standing {
 
 /// Whether the pods of a workload, or a pod, need an object of their namespace.
 fn uses(workload: &Manifest, object: &Manifest) -> bool {
+    needed_objects(workload).contains(&(object.known_kind(), &object.name))
+}
+
+/// Returns the kind and the name of each object that the pods of a workload, or a pod, need.
+fn needed_objects(workload: &Manifest) -> Vec<(&str, &str)> {
     let pod = workload.pod_template().or((workload.is_kind("Pod")).then_some(&workload.object));
     let service = workload.as_set().service_name().map(|name| ("Service", name));
-    pod.is_some_and(|pod| {
-        used_objects(pod).into_iter().chain(service).any(|it| it == (object.known_kind(), &*object.name))
-    })
+    pod.map_or_default(|pod| used_objects(pod).into_iter().chain(service).collect())
 }
