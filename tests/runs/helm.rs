@@ -238,6 +238,36 @@ fn an_interrupted_take_over_keeps_its_way_back() {
 }
 
 #[test]
+fn another_command_does_not_finish_a_take_over() {
+    let (start, folder) = (namespace(1), folder(&[]));
+    helm_install(&start, &[]);
+    let state = Arc::new(Mutex::new(None));
+    let recorded = Arc::clone(&state);
+    *start.observer.lock().unwrap() = Some(Box::new(move |server| {
+        if server.get("secrets", "rqchart.rqdb.v2").is_some() {
+            recorded.lock().unwrap().get_or_insert_with(|| server.fork());
+        }
+    }));
+    block_on(async { Person::new(&start, &folder, |_| {}).ok(&apply("2", "--take-over")).await });
+    let server = state.lock().unwrap().take().unwrap();
+    block_on(async { Person::new(&server, &folder, |_| {}).ok("apply").await });
+    assert_eq!(server.get("deployments", "web").unwrap()["metadata"]["annotations"], helm_marks());
+    assert_eq!((server.take_events(), server.database_of_clients().is_some()), (String::new(), true));
+}
+
+#[test]
+fn a_take_over_and_its_way_back_work_with_a_pod_down() {
+    in_namespace(async |server, person| {
+        person.ok("apply").await;
+        helm_install(server, &[]);
+        server.keep_down(&["rqdb-2"]);
+        person.ok(&apply("2", "--take-over --wait")).await;
+        person.ok("rollback --application").await;
+        assert_eq!(server.take_events(), "migrate 2, web 2, notify 2, undo 1, web 1");
+    });
+}
+
+#[test]
 fn an_application_goes_back_to_helm() {
     for (line, deletes_database) in [("apply", false), ("delete --delete-volumes", true)] {
         in_namespace(async |server, person| {

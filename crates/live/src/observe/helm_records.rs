@@ -119,10 +119,10 @@ async fn left_record(api: &Api, records: &[HelmRecord], own: &[Manifest]) -> Opt
     (!taken.is_empty()).then_some(LeftRecord { release, taken, managed })
 }
 
-/// Returns each object of some records once.
+/// Returns each object of some records once. The Job that has bound the PVC for backups goes with its database, so it is left out.
 pub(crate) fn recorded_objects(records: &[HelmRecord]) -> Vec<Manifest> {
     let mut objects: Vec<Manifest> = Vec::new();
-    for object in records.iter().flat_map(|record| &record.objects) {
+    for object in records.iter().flat_map(|record| &record.objects).filter(|it| !it.is_binder()) {
         if objects.iter().all(|known| !is_same(known, object)) {
             objects.push(object.clone());
         }

@@ -2,6 +2,7 @@
 
 use futures_util::future::{join_all, try_join_all};
 use rqchart::Manifest;
+use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::ownership::tool;
 use rqchart::internal::parts::{ObjectRole, Roles, has_hook_annotation};
 use rqchart::internal::plan::inventory::{is_database, kinds};
@@ -63,7 +64,7 @@ impl Cluster {
             let is_known = take_over.taken.iter().chain(&take_over.left).chain(desired).any(|it| is_same(it, &object));
             // A controller copies the marks to the objects that it creates.
             let is_generated = object.owner_references().any(|owner| owner["controller"] == true);
-            if !(is_known || is_generated || has_hook_annotation(&object)) {
+            if !(is_known || is_generated || has_hook_annotation(&object) || object.is_binder()) {
                 take_over.left.push(object);
             }
         }

@@ -98,3 +98,29 @@ pub(super) fn is_one_release(objects: &[Manifest], hooks: &[Manifest]) -> bool {
     let [(_, release)] = databases[..] else { return false };
     hooks.iter().all(|hook| hook.is_extra() || hook.owning_release().is_none_or(|label| Some(label) == release))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn objects(version: Option<&str>) -> Vec<Manifest> {
+        let pod = |name: &str, annotations: &str| {
+            let metadata = format!("{{name: {name}, annotations: {{{annotations}}}}}");
+            let spec = format!("{{containers: [{{name: a, image: 'shop:{}'}}]}}", version.unwrap_or_default());
+            format!("- {{apiVersion: v1, kind: Pod, metadata: {metadata}, spec: {spec}}}\n")
+        };
+        let pods =
+            [pod("web", ""), pod("seed", "helm.sh/hook: post-install"), pod("migrate", "helm.sh/hook: pre-upgrade")];
+        let values = version.map_or_default(|_| format!("extraObjects:\n{}", pods.concat()));
+        crate::render(&values, &crate::Target::default()).unwrap().objects()
+    }
+
+    #[test]
+    fn the_first_workload_beside_a_database_is_an_install() {
+        for (old, expected) in [(None, "Pod/seed"), (Some("1"), "Pod/migrate")] {
+            let plan = crate::plan::plan(&objects(old), &objects(Some("2")), &Sources::default());
+            let hooks = plan.consequences.into_iter().filter(|it| it.id == ConsequenceKind::HookRuns);
+            assert_eq!(hooks.filter_map(|it| it.object).collect::<Vec<_>>(), [expected]);
+        }
+    }
+}

@@ -59,10 +59,11 @@ impl Cluster {
             let current = self.observe_database(objects).await?;
             current.map_or(Ok(()), |current| check_members(&current.seen, objects))
         };
-        match known {
-            Some(release) => release.observe_settled().await.and_then(|it| check_members(&it.seen, objects)).err()?,
-            None => check().await.err()?,
+        let first = match known {
+            Some(release) => release.observe_settled().await.and_then(|it| check_members(&it.seen, objects)),
+            None => check().await,
         };
+        first.err()?;
         tokio::time::sleep(CATCHING_UP).await;
         check().await.err().map(|error| error.reason().to_owned())
     }

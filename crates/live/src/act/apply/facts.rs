@@ -39,7 +39,8 @@ const EMPTY_BYTES: u64 = 4096;
 impl Cluster {
     /// Returns a stage that has the answers to those requests of a plan that depend only on the release's name.
     ///
-    /// These requests also open the connections that the later ones need. Read the stored values from the stage, and then call [`deploy_with`](Self::deploy_with) on it. Its later stages ask again.
+    /// Read the stored values from it, and then call [`deploy_with`](Self::deploy_with) on it. The plan under the lock asks again.
+    /// These requests also open the connections that the later ones need.
     pub(crate) async fn read_ahead_for(&self, release: &str) -> Self {
         let stage = self.stage();
         if DnsLabel::new(release).is_some() {

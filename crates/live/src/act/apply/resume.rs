@@ -47,6 +47,11 @@ impl Cluster {
             let mut revision =
                 revision.ok_or_else(|| Error::conflict("another run has finished it meanwhile. Try again"))?;
             let found = self.inventory(release, &revision.objects(), &[]).await?;
+            // Another command needs only the database, so it leaves the application where it is.
+            if let Some(journal) = revision.journal.as_mut().filter(|_| !unfinished.is_desired && found.owner.is_none())
+            {
+                journal.takes_over = false;
+            }
             let takes_over = revision.journal.as_ref().is_some_and(|journal| journal.takes_over);
             if let Some(owner) = found.owner.as_ref().filter(|_| !takes_over) {
                 return Err(Error::refused(format!("{owner} manages this release now, so nothing was changed")));

@@ -114,6 +114,22 @@ extraObjects:
    spec: {serviceAccountName: hook, containers: [{name: a, image: a, envFrom: [{configMapRef: {name: sql}}]}]}}";
 
     #[test]
+    fn a_webhook_waits_if_the_application_serves_it() {
+        let webhook = |name: &str| {
+            format!(
+                "- {{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {{name: {name}}},
+                    webhooks: [{{name: a.example.com, clientConfig: {{service: {{name: {name}, namespace: default}}}}}}]}}\n"
+            )
+        };
+        let service = "- {apiVersion: v1, kind: Service, metadata: {name: own}, spec: {ports: [{port: 443}]}}\n";
+        let values = format!("extraObjects:\n{service}{}{}", webhook("own"), webhook("other"));
+        let new = crate::render(&values, &crate::Target::default()).unwrap().objects();
+        let change = ApplicationChange { old: &[], new: &new, hooks: &[] };
+        let waiting = change.waiting_objects(&crate::plan::differences(&[], &new), "");
+        assert_eq!(waiting.iter().map(ToString::to_string).collect::<Vec<_>>(), ["ValidatingWebhookConfiguration/own"]);
+    }
+
+    #[test]
     fn only_objects_that_the_old_application_does_not_notice_go_first() {
         let [(old, _), (new, hooks)] = ["1", "2"].map(|version| {
             let mut objects =

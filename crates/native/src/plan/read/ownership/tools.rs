@@ -56,11 +56,12 @@ impl Ownership {
         self.belongs_to_tool(object).then(|| Standing::Foreign(format!("it belongs to {}", tool_title(object))))
     }
 
+    /// The Job that binds the PVC for backups is a part of the database, too, although `apply` never creates it.
     fn is_built_in(&self, object: &Manifest) -> bool {
         let built_in = self.built_in.get_or_init(|| {
             Roles::read(&self.desired).filter(ObjectRole::is_built_in).into_iter().map(Manifest::reference).collect()
         });
-        built_in.iter().any(|it| object.is_named_by(it))
+        object.is_binder() || built_in.iter().any(|it| object.is_named_by(it))
     }
 }
 
