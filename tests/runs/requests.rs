@@ -42,7 +42,7 @@ fn the_numbers_of_requests_and_round_trips_stay() {
         })
     };
     let expected = [
-        ("apply --app 1", "249 in 85 round trips; scripts: 11, revisions: 2"),
+        ("apply --app 1", "248 in 82 round trips; scripts: 11, revisions: 2"),
         ("apply --app 2", "197 in 64 round trips; scripts: 6, revisions: 1"),
         ("apply --app 2", "87 in 7 round trips; scripts: 2, revisions: 1"), // it records that the version is ready
         ("apply --app 2", "86 in 6 round trips; scripts: 2, revisions: 1"),

@@ -195,8 +195,11 @@ impl Cluster {
 
     async fn read_start(&self, found: &Inventory, history: &[Revision]) -> Result<Option<Start>> {
         let is_down = found.pods.iter().any(|pod| !pod.has_condition("Ready"));
+        // Pods can be Ready without a leader, but only while others are missing.
+        let lacks_pods = |set: &Manifest| runs_rqlite(set) && set.as_set().ready_replicas() < set.as_set().replicas();
         let has_sql = found.objects.iter().any(|it| has_init_sql(&it.object));
-        let Some(set) = found.objects.iter().find(|it| (is_down || has_sql) && runs_rqlite(it)) else {
+        let may_fail = is_down || has_sql && found.objects.iter().any(lacks_pods);
+        let Some(set) = found.objects.iter().find(|it| may_fail && runs_rqlite(it)) else {
             return Ok(None);
         };
         let Some(release) = self.release_of(&set.name).await? else { return Ok(None) };

@@ -193,7 +193,11 @@ impl Ownership {
     pub fn lacks_mark(&self, object: &Manifest) -> bool {
         match object.annotation(OWNER) {
             Some(_) => !self.has_mark(object),
-            None => !self.is_inside(object) || object.release() != Some(&self.release),
+            None => {
+                // A PVC outlasts the revisions that name it, and is then found only by its mark.
+                let application = object.application_of().filter(|_| !object.is_kind("PersistentVolumeClaim"));
+                !self.is_inside(object) || ![object.release(), application].contains(&Some(&self.release))
+            }
         }
     }
 

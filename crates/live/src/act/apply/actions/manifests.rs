@@ -77,9 +77,9 @@ impl Run<'_> {
             let applied = self.apply_with_retries(&stage.api, &guard, object, &sent).await;
             applied.map_err(|error| error.after(&reference(object)))
         };
-        // Only the kinds have an order. Each request ends before a failure is reported, so none arrives during a revert.
-        for of_kind in objects.chunk_by(|one, other| one.kind == other.kind) {
-            let work: Vec<_> = of_kind.iter().map(|object| apply(object).boxed()).collect();
+        // Each request ends before a failure is reported, so none arrives during a revert.
+        for group in objects.chunk_by(can_go_together) {
+            let work: Vec<_> = group.iter().map(|object| apply(object).boxed()).collect();
             join_all(work).await.into_iter().collect::<Result<()>>()?;
         }
         for set in Parts::read(&self.objects()).application {
@@ -198,6 +198,18 @@ impl Run<'_> {
         }
         Ok(())
     }
+}
+
+/// Whether two objects that follow each other can be applied at the same time.
+fn can_go_together(one: &Manifest, other: &Manifest) -> bool {
+    let is_independent = |object: &Manifest| match object.known_kind() {
+        "ConfigMap" | "PodDisruptionBudget" | "Service" | "ServiceAccount" => true,
+        // Kubernetes deletes a token whose ServiceAccount doesn't exist.
+        "Secret" => object.object["type"] != "kubernetes.io/service-account-token",
+        _ => false,
+    };
+    let is_independent = [one, other].map(is_independent);
+    is_independent == [true, true] || is_independent == [false, false] && one.kind == other.kind
 }
 
 /// Says that the cluster lacks the kind of an object, and what to do.
