@@ -174,17 +174,8 @@ impl Cluster {
         let of_tools = || foreign.iter().map(|(live, _)| live).filter(|live| ownership.belongs_to_tool(live));
         let is_desired = |live: &&Manifest| desired.iter().any(|new| is_same(new, live));
         let owner = objects.iter().filter(shows_owner).chain(of_tools().filter(is_desired)).find_map(Owner::of);
-        let mut returned: Vec<_> =
-            of_tools().filter(|it| applied.iter().any(|old| is_same(old, it))).cloned().collect();
-        let is_returned_claim =
-            |claim: &&Manifest| of_kind(&returned, "StatefulSet").iter().any(|set| is_claim_of(set, claim));
-        returned.extend(
-            of_kind(ownership.live(), "PersistentVolumeClaim")
-                .into_iter()
-                .filter(is_returned_claim)
-                .cloned()
-                .collect::<Vec<_>>(),
-        );
+        let was_applied = |live: &&Manifest| applied.iter().any(|old| is_same(old, live));
+        let returned = with_claims(of_tools().filter(was_applied).cloned().collect(), &ownership);
         let pods = stage.api.pods_of_sets(&objects).await?;
         let closed = objects.iter_mut().filter_map(gate::hide).max();
         Ok(Inventory { objects, pods, claims, owner, returned, foreign, similar, only_labelled, ownership, closed })
@@ -248,6 +239,14 @@ impl Cluster {
         let Some(objects) = self.api.kind(api_version, kind).await? else { return Ok(Vec::new()) };
         Ok(permitted(objects.list(selector).await)?.unwrap_or_default())
     }
+}
+
+/// Adds the PVCs of the StatefulSets among some objects.
+fn with_claims(objects: Vec<Manifest>, ownership: &Ownership) -> Vec<Manifest> {
+    let sets = of_kind(&objects, "StatefulSet");
+    let mut claims = of_kind(ownership.live(), "PersistentVolumeClaim");
+    claims.retain(|claim| sets.iter().any(|set| is_claim_of(set, claim)));
+    objects.into_iter().chain(claims.into_iter().cloned()).collect()
 }
 
 /// Returns the live objects of some manifests.
