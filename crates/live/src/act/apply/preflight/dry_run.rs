@@ -20,6 +20,7 @@ use crate::judge::change::Change;
 use crate::judge::change::ids::{MISSING_NAMESPACE, REJECTED};
 use crate::judge::change::volume_sizes::needs_patch;
 use crate::observe::inventory::is_same;
+use crate::observe::revision::application_chart::helm_template;
 
 impl Cluster {
     pub(super) async fn check_dry_run(&self, change: &Change) -> Result<Report> {
@@ -102,11 +103,25 @@ impl Cluster {
     }
 }
 
-/// The server has the same code for the missing Role of a binding as for a missing namespace.
+/// Says why the server refuses an object, and which template of a Helm chart has rendered it.
 pub(super) fn describe(object: &Manifest, error: &Error) -> String {
+    let reason = explain(object, error);
+    match helm_template(object) {
+        Some(template) => format!("{reason} ({template})"),
+        None => reason,
+    }
+}
+
+fn explain(object: &Manifest, error: &Error) -> String {
+    // The server has the same code for the missing Role of a binding as for a missing namespace.
     match object.text("/roleRef/kind").zip(object.text("/roleRef/name")) {
         Some((kind, name)) if Refusal::NoPlace.has_caused(error) => {
             format!("{kind}/{name} doesn't exist. Create it, or correct roleRef")
+        }
+        _ if Refusal::InvalidApply.has_caused(error) => {
+            format!(
+                "{error}. Server-side apply refuses unknown fields, wrong types and repeated entries, so correct or remove that"
+            )
         }
         _ => error.to_string(),
     }
@@ -124,4 +139,25 @@ pub(super) fn is_too_early(change: &Change, object: &Manifest, error: &Error) ->
         "ServiceAccount" => uses(object, other) && Refusal::MissingAccount.has_caused(error),
         _ => defines(other, object) && !error.is_missing_permission(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use rqchart::{Application, Renderer, Target};
+
+    use super::*;
+    use crate::Desired;
+
+    #[test]
+    fn a_refusal_of_server_side_apply_has_the_template_and_a_hint() {
+        let text =
+            "---\n# Source: shop/templates/queue.yaml\napiVersion: example.com/v1\nkind: Queue\nmetadata: {name: a}\n";
+        let application = Application::new("helm", text);
+        let desired = Desired::render_with(&Renderer::built_in(), &Target::default(), &[], &application).unwrap();
+        let queue = desired.objects().iter().find(|it| it.kind == "Queue").unwrap();
+        let message = "failed to create typed patch object: .spec.size: field not declared in schema";
+        let status = kube::core::Status { code: 500, message: message.to_owned(), ..Default::default() };
+        let text = describe(queue, &Error::failed(message).with_source(kube::Error::Api(status.boxed())));
+        assert!(text.starts_with(message) && text.ends_with("remove that (shop/templates/queue.yaml)"), "{text}");
+    }
 }
