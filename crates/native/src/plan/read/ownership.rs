@@ -191,14 +191,12 @@ impl Ownership {
 
     /// Returns whether an object of this release should get its [`mark`](Self::mark), because nothing else shows its owner.
     pub fn lacks_mark(&self, object: &Manifest) -> bool {
-        match object.annotation(OWNER) {
-            Some(_) => !self.has_mark(object),
-            None => {
-                // A PVC outlasts the revisions that name it, and is then found only by its mark.
-                let application = object.application_of().filter(|_| !object.is_kind("PersistentVolumeClaim"));
-                !self.is_inside(object) || ![object.release(), application].contains(&Some(&self.release))
-            }
+        if object.annotation(OWNER).is_some() {
+            return !self.has_mark(object);
         }
+        // A PVC outlasts the revisions that name it, and is then found only by its mark.
+        let application = object.application_of().filter(|_| !object.is_kind("PersistentVolumeClaim"));
+        !self.is_inside(object) || ![object.release(), application].contains(&Some(&self.release))
     }
 
     /// Returns whether an object has the mark of this release.
