@@ -1,6 +1,9 @@
 // The user's place: tabs and the scenario are in the address and in the browser's history.
 import assert from "node:assert/strict";
-import { allAnswered, DEVICES, expectCount, expectTab, expectValue, linked, replicas, show, showHalf, test, useBrowser } from "./page.mjs";
+import {
+  allAnswered, checked, DEVICES, expectCount, expectTab, expectValue, expectValues, holdRequests, importValues, linked, replicas, show, showHalf, test,
+  useBrowser,
+} from "./page.mjs";
 
 useBrowser();
 
@@ -58,6 +61,37 @@ for (const [name, device] of Object.entries(DEVICES)) {
     await page.getByRole("radio", { name: "5 pods", checked: true }).waitFor();
   }, { ...device, isNew: true });
 }
+
+test("a slow reload keeps the change that the address gets meanwhile", async (page, { url }) => {
+  await importValues(page, "# Mine\nreplicas: 5\n");
+  await linked(page);
+  const release = await holdRequests(page, ({ pathname }) => pathname === new URL(url).pathname);
+  const earlier = page.url();
+  const isWritten = page.waitForEvent("framenavigated", (frame) => frame.url() !== earlier);
+  const isLoaded = page.waitForEvent("load");
+  // The address follows after a pause, so the reload begins with the earlier link.
+  await replicas(page).evaluate((field) => {
+    field.value = "7";
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+    field.dispatchEvent(new Event("change", { bubbles: true }));
+    location.reload();
+  });
+  await isWritten;
+  release();
+  await isLoaded;
+  await checked(page);
+  await expectValues(page, "# Mine\nreplicas: 7\n");
+});
+
+test("a link opens if it is reloaded before the page has started", async (page, { url }) => {
+  await replicas(page).fill("5");
+  await linked(page);
+  await page.goto(`${url}icon.svg`);
+  await page.route("**/assets/index-*.js", (route) => route.fulfill({ contentType: "text/javascript", body: "" }), { times: 1 });
+  await page.goto(`${url}#v=1,s=q1YqS8wpTS1WsqpWKkotyMlMTgSyzWtrAQ`);
+  await page.reload();
+  await expectValues(page, "replicas: 7\n");
+});
 
 test("typing adds no entries, and neither does the scenario of a link", async (page, { context }) => {
   const count = await entries(page);

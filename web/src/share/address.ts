@@ -5,20 +5,12 @@
 // them gets the stay's latest link when the user returns to it.
 import { effect } from "@preact/signals";
 import { isText, startsEmpty } from "../state/draft.ts";
-import { isObject } from "../state/json.ts";
 import { targetScenario } from "../state/scenario.ts";
 import { load, save, THIS_TAB } from "../state/store.ts";
 import type { SettingsTab } from "../state/views.ts";
 import { addChoices, type Choices, choices, readChoices } from "./choices.ts";
-import { goTo, isPlace, type Place, place, queryFor, readPlace } from "./place.ts";
-
-/** The `history.state` of an entry. */
-interface Entry {
-  readonly stay: string;
-  readonly place: Place;
-  readonly hasOwnScenario: boolean;
-}
-const isEntry = (value: unknown): value is Entry => isObject(value) && isText(value["stay"]) && isPlace(value["place"]);
+import { currentEntry, type Entry, keepEntry, reloadedEntry } from "./entry.ts";
+import { goTo, type Place, place, queryFor, readPlace } from "./place.ts";
 
 const MAX_STAYS = 10;
 const arePairs = (value: unknown): value is [string, string][] =>
@@ -49,12 +41,15 @@ export const urlOf = (link: string, chosen: Choices): string =>
 
 function write(how: "pushState" | "replaceState", link: string): void {
   entryPlace = place.peek();
+  const entry: Entry = { stay, place: entryPlace, hasOwnScenario };
   try {
-    history[how]({ stay, place: entryPlace, hasOwnScenario } satisfies Entry, "", urlOf(link, addressChoices));
+    history[how](entry, "", urlOf(link, addressChoices));
   } catch {
     // A browser may refuse too many changes in a short time. The next one that it accepts has the whole state.
   }
-  if (latestLinks.get(stay) === link || link.length > MAX_STORED) return;
+  if (link.length > MAX_STORED) return;
+  keepEntry(entry, link);
+  if (latestLinks.get(stay) === link) return;
   latestLinks.delete(stay);
   latestLinks = new Map([...latestLinks.set(stay, link)].slice(-MAX_STAYS));
   save("links", [...latestLinks], [THIS_TAB]);
@@ -68,8 +63,7 @@ export function writeLink(link: string): void {
 }
 
 /** Goes to the place of the present entry. An entry without a state has an address that the user has opened. */
-function enter(usualSettings: SettingsTab): void {
-  const entry = isEntry(history.state) ? history.state : null;
+function enter(entry: Entry | null, usualSettings: SettingsTab): void {
   // In an earlier stay, the tab may have the scenario of a later one.
   if (entry?.stay !== stay) hasOwnScenario = stay === "" && entry?.hasOwnScenario === true;
   if (entry?.stay !== stay) addressChoices = readChoices(location.search);
@@ -88,9 +82,9 @@ const looksSame = (one: Place, other: Place): boolean =>
 /** Keeps the place and the history in step. `onEntry` is called when the user has gone to another entry. */
 export function followHistory(onEntry: () => void): void {
   // Those who begin see the quick start first. Those who have values or a link see all settings.
-  enter(startsEmpty ? "start" : "form");
+  enter(currentEntry() ?? reloadedEntry(currentLink()), startsEmpty ? "start" : "form");
   addEventListener("popstate", () => {
-    enter("form");
+    enter(currentEntry(), "form");
     onEntry();
   });
   let wasOpeningScenario = false;
