@@ -14,11 +14,16 @@ use std::time::Instant;
 use super::summary::Summary;
 use crate::command::{command, target_dir};
 
+/// The lines after which `cargo test` and `node --test` print the messages of failed tests.
+const FAILURE_HEADINGS: [&str; 2] = ["failures:", "✖ failing tests:"];
+
 #[derive(Debug)]
 pub(super) struct Session {
     /// Whether an unexpected skip is a failure.
     is_strict: bool,
     summary: Summary,
+    /// The messages of the failures so far. They are repeated at the end, because a log's reader may get only its last lines.
+    failures: Vec<String>,
     /// The name and the seconds of each step so far.
     times: Vec<(String, u64)>,
     /// Tests whose harness cannot report a skipped test write the reason into this file, one a line.
@@ -27,7 +32,8 @@ pub(super) struct Session {
 
 impl Session {
     pub(super) fn new(is_strict: bool) -> Self {
-        Self { is_strict, summary: Summary::default(), times: Vec::new(), reasons: target_dir().join("skipped.txt") }
+        let reasons = target_dir().join("skipped.txt");
+        Self { is_strict, summary: Summary::default(), failures: Vec::new(), times: Vec::new(), reasons }
     }
 
     /// Runs two parts at the same time, and counts the results of both.
@@ -38,6 +44,7 @@ impl Session {
             first(self);
         });
         self.summary.add(other.summary);
+        self.failures.extend(other.failures);
         self.times.extend(other.times);
     }
 
@@ -47,11 +54,21 @@ impl Session {
         let result = check();
         self.times.push((name.to_owned(), start.elapsed().as_secs()));
         match &result {
-            Ok(()) => println!("ok: {name}"),
-            Err(message) => println!("FAILED: {name}: {message}"),
+            Ok(()) => {
+                println!("ok: {name}");
+                self.summary.count(true);
+            }
+            Err(message) => self.fail(name, message),
         }
-        self.summary.count(result.is_ok());
         result.is_ok()
+    }
+
+    /// Reports and counts a failure that no harness has counted.
+    fn fail(&mut self, name: &str, message: &str) {
+        let line = format!("FAILED: {name}: {message}");
+        println!("{line}");
+        self.failures.push(line);
+        self.summary.count(false);
     }
 
     pub(super) fn skip(&mut self, kind: &str, reason: &str) {
@@ -93,7 +110,7 @@ impl Session {
         print!("{output}");
     }
 
-    /// Prints the times and the counts.
+    /// Prints the times, the failures and the counts.
     ///
     /// # Errors
     /// When a test failed, or none passed.
@@ -101,6 +118,9 @@ impl Session {
         println!();
         for (name, seconds) in &self.times {
             println!("{seconds:>5} s  {name}");
+        }
+        if !self.failures.is_empty() {
+            println!("\n{}", self.failures.join("\n"));
         }
         if self.is_strict {
             for line in self.summary.fail_unexpected_skips() {
@@ -122,13 +142,20 @@ impl Session {
         let (start, failed_before) = (Instant::now(), self.summary.failed);
         let status = command.stdout(Stdio::piped()).spawn().and_then(|mut child| {
             let output = BufReader::new(child.stdout.take().expect("it is piped"));
-            output.lines().map_while(Result::ok).for_each(|line| read(&mut self.summary, &line));
+            let mut is_about_failures = false;
+            for line in output.lines().map_while(Result::ok) {
+                read(&mut self.summary, &line);
+                is_about_failures |= FAILURE_HEADINGS.contains(&line.as_str());
+                is_about_failures &= !line.starts_with("test result: ");
+                if is_about_failures {
+                    self.failures.push(line);
+                }
+            }
             child.wait()
         });
         self.times.push((line.to_owned(), start.elapsed().as_secs()));
         if !status.is_ok_and(|status| status.success()) && self.summary.failed == failed_before {
-            println!("FAILED: {line}: see its output");
-            self.summary.count(false);
+            self.fail(line, "see its output");
         }
     }
 }
@@ -148,5 +175,18 @@ mod tests {
         session.side_by_side(part, part);
         assert_eq!(session.summary.to_string(), "skipped: 2 drills: no rqlited\n2 passed, 2 failed, 2 skipped");
         assert_eq!(session.times.len(), 4);
+        assert_eq!(session.failures, ["FAILED: fails: as it should"; 2]);
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn messages_of_failed_tests_are_kept() {
+        let cargo = ["test a ... FAILED", "failures:", "left: 1", "test result: FAILED.", "test b ... ok"];
+        let node = ["✖ c (1ms)", "ℹ fail 1", "✖ failing tests:", "no such button"];
+        let mut session = Session::new(false);
+        for lines in [&cargo[..], &node, &["running 1 test"]] {
+            session.read_lines("tests", Command::new("printf").arg("%s\\n").args(lines), |_, _| ());
+        }
+        assert_eq!(session.failures, ["failures:", "left: 1", "✖ failing tests:", "no such button"]);
     }
 }
