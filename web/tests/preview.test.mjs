@@ -71,6 +71,26 @@ test("on a phone, the tab of the open object is in view", async (page) => {
   });
 }, { isNew: true, ...DEVICES.phone });
 
+test("Manifests opens at the last edit, so its tabs don't move under a finger", async (page) => {
+  await showHalf(page, "Result");
+  await show(page, "Diagram");
+  await showHalf(page, "Settings");
+  await page.getByRole("switch", { name: "Monitoring" }).check();
+  await checked(page);
+  await showHalf(page, "Result");
+  const firstFrame = await page.getByRole("tab", { name: "Manifests" }).evaluate((tab) => new Promise((resolve) => {
+    tab.click();
+    // The second callback still sees what the first frame has drawn.
+    const read = () => {
+      const selected = document.querySelector(".files [aria-selected=true]");
+      resolve({ title: selected.textContent, right: selected.getBoundingClientRect().right });
+    };
+    requestAnimationFrame(() => requestAnimationFrame(read));
+  }));
+  assert.match(firstFrame.title, /^PrometheusRule /);
+  assert.ok(firstFrame.right <= DEVICES.phone.viewport.width, `its tab ends at ${firstFrame.right}`);
+}, { isNew: true, ...DEVICES.phone });
+
 test("only Production promises to survive a node, and Try it takes it back", async (page) => {
   const promise = page.getByText("Keeps working if one pod or node fails.");
   await expectCount(promise, 0);

@@ -1,6 +1,6 @@
 // Brings the lines of the last edit into view.
 import { effect, useSignalEffect } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import type { File as Manifest } from "../engine/types.ts";
 import { afterPause } from "../state/pause.ts";
 import { fileKey, files, isBusy, isLastChangeAnEdit, previousFiles, touchedLines } from "../state/results.ts";
@@ -55,8 +55,12 @@ function showChange(panel: { current: HTMLElement | null }): void {
 }
 
 export function useLastChange(panel: { current: HTMLElement | null }): void {
-  // Another view has asked for the lines of a setting.
-  useEffect(() => (highlightedSetting.peek() === null ? undefined : stayAtFile()), []);
+  // This comes before the first frame, so that the tabs don't move when the user reaches for one.
+  useLayoutEffect(() => {
+    // Another view has asked for the lines of a setting.
+    if (highlightedSetting.peek() !== null) stayAtFile();
+    else if (!isBusy.peek()) showChange(panel);
+  }, []);
   // An answer can have several edits, and the file depends on all of them.
   useSignalEffect(() => (isBusy.value || files.value === shown ? undefined : afterPause(() => showChange(panel))));
 }

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 
 interface Tab<T extends string> {
   id: T;
@@ -19,7 +19,7 @@ interface TabsProps<T extends string> {
 export function Tabs<T extends string>({ name, label, tabs, selected, select, class: names = "" }: TabsProps<T>) {
   const list = useRef<HTMLDivElement>(null);
   // On a phone not all tabs are visible at once.
-  useEffect(() => {
+  useLayoutEffect(() => {
     const [tabList, tab] = [list.current, list.current?.querySelector<HTMLElement>("[aria-selected=true]")];
     if (tabList === null || !tab) return undefined;
     // A list that is hidden can't scroll. It gets its size when it is shown.
