@@ -63,12 +63,12 @@ function Update({ from, to }: { from: string; to: LoadedChart }) {
 
 const Misplaced = ({ name }: { name: string }) => (
   <p class="banner warning" role="status">
-    <Prose text={TEXTS.misplaced.question(name, misplacedKeys.value)} />{" "}
+    <Prose text={TEXT.misplaced.question(name, misplacedKeys.value)} />{" "}
     <button type="button" id={MOVE_BUTTON} onClick={() => void moveBelowCustom()}>
-      {TEXTS.misplaced.move}
+      {TEXT.misplaced.move}
     </button>{" "}
     <button type="button" onClick={keepMisplaced}>
-      {TEXTS.misplaced.keep}
+      {TEXT.misplaced.keep}
     </button>
   </p>
 );

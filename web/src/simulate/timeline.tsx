@@ -1,7 +1,8 @@
 // The timeline: who leads, and whether writes and reads work. A slider selects the shown moment.
 import { useMemo } from "preact/hooks";
 import type { Event, State } from "../engine/types.ts";
-import { seconds, TEXT } from "../text.ts";
+import { TEXT } from "../text.ts";
+import { seconds } from "../text/words.ts";
 import { BEGINNING, currentState, end, isPlaying, now, pause, play, seek, seekEvent, speed, states } from "./clock.ts";
 import { isTraceOutdated, trace } from "./run.ts";
 
