@@ -41,7 +41,7 @@ function FilesStep() {
 
 const ApplyStep = ({ installation, commands }: Guide) => (
   <Step title={tool.value === "kubectl" ? TEXTS.apply : TEXTS.installRelease}>
-    {tool.value === "kubectl" && <Snippet label={TEXTS.apply} text={installation.apply} />}
+    {tool.value === "kubectl" && <Snippet label={TEXTS.apply} text={chain(installation.apply)} />}
     {tool.value === "rqchart" && <ApplyCommand command={commands.apply} generated={generatedNames(installation)} />}
     {tool.value === "helm" && <CliCommand label={TEXTS.installRelease} command={chain(textFor(commands, "helm") + installation.wait)} about={TEXTS.aboutHelm} />}
   </Step>
