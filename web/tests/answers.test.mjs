@@ -151,13 +151,10 @@ describe("a new cluster", { skip }, () => {
   });
 
   it("gets the two users of the manual", () => {
-    const permissions = (more) => {
-      const users = { secret: "users", username: "app", password: "a", others: ["c", "d", "e"], ...more };
-      const secret = call("secrets", { namespace: "db", secrets: {}, users }).replaceAll(/[\s"\\]/g, "");
-      return [...secret.matchAll(/username:(app|admin),[^[]*\[(.*?)\]/g)].map(([, name, list]) => `${name}=${list}`).join(" ");
-    };
-    assert.equal(permissions({ adminPassword: "b" }), /rqchart users (app=.*?) -n /.exec(read("docs/users.md"))[1]);
-    assert.equal(permissions({}), "app=all");
+    const users = { secret: "users", logins: { username: "app", password: "a", adminPassword: "b" }, others: ["c", "d", "e"] };
+    const secret = call("secrets", { namespace: "db", secrets: {}, users }).replaceAll(/[\s"\\]/g, "");
+    const permissions = [...secret.matchAll(/username:(app|admin),[^[]*\[(.*?)\]/g)].map(([, name, list]) => `${name}=${list}`).join(" ");
+    assert.equal(permissions, /rqchart users (app=.*?) -n /.exec(read("docs/users.md"))[1]);
   });
 
   it("gets the manual's files for Argo CD and Flux, with its own names", () => {

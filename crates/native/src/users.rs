@@ -1,8 +1,10 @@
 //! The Secret with users that `auth.existingSecret` names.
 
+use std::fmt;
+
 use rqchart_core::internal::POD_USERS;
 use rqchart_core::internal::topology::UsersSecret;
-use rqchart_core::settings::{Auth, Password, Permission};
+use rqchart_core::settings::{Auth, Password, Permission, Username};
 use serde_json::{Value, json};
 
 /// Returns the manifest of a Secret with these users and with those of the pods.
@@ -34,6 +36,36 @@ pub fn opaque_secret(name: &str, namespace: Option<&str>, texts: &Value) -> Valu
 pub fn password(random: [u8; 20]) -> Password {
     let text: String = random.iter().map(|byte| format!("{byte:02x}")).collect();
     Password::new(text).expect("hexadecimal digits are printable")
+}
+
+/// Why a user can't have a name.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum NameMistake {
+    /// It is empty, or has a character that a login can't have.
+    Characters,
+    /// The pods log in with this name.
+    PodUser(String),
+}
+
+impl fmt::Display for NameMistake {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Characters => f.write_str("a name has no spaces and no colon, and only ASCII characters"),
+            Self::PodUser(name) => write!(f, "{name} is always there, with the permissions that pods need"),
+        }
+    }
+}
+
+/// Reads the name of a user to add. `*` stands for everybody.
+///
+/// # Errors
+///
+/// If no user can have this name.
+pub fn read_name(name: &str) -> Result<Username, NameMistake> {
+    if POD_USERS.contains(&name) {
+        return Err(NameMistake::PodUser(name.to_owned()));
+    }
+    Username::new(name).ok_or(NameMistake::Characters)
 }
 
 /// The permissions of an application's user. Clients need `status` to find the nodes.

@@ -50,7 +50,7 @@ pub use merged::Merged;
 
 /// The items for rqchart's own crates.
 pub(crate) mod internal {
-    pub use super::edit::{edit_then, move_then};
+    pub use super::edit::{copy_then, edit_then, move_then, nest};
     pub use super::set_file::set_file_paths;
 }
 pub(crate) use text::quoted_length;

@@ -12,8 +12,10 @@ mod commands;
 #[cfg(not(target_arch = "wasm32"))]
 mod contract;
 mod conversions;
+mod hints;
 mod install;
 mod links;
+mod logins;
 mod manifests;
 mod plans;
 mod preview;
@@ -96,6 +98,18 @@ pub fn commands(request: &str) -> String {
 /// Changes one setting in a text and keeps everything else. With a release it also returns the [`preview`] of the new text.
 pub fn edit(request: &str) -> String {
     answer(request, |request| changes::edit(&request))
+}
+
+/// Moves top-level keys below another one, with their comments and their spelling.
+///
+/// # Example
+///
+/// ```
+/// let request = r#"{ "text": "umask: 0022 # ours\n", "keys": ["umask"], "below": "custom" }"#;
+/// assert_eq!(rqchart_wasm::api::nest(request), r#""custom:\n  umask: 0022 # ours\n""#);
+/// ```
+pub fn nest(request: &str) -> String {
+    answer(request, |request| changes::nest(&request))
 }
 
 /// Returns the line of a setting in a text, from 1. Null if it is not there.
@@ -239,6 +253,11 @@ pub fn installation(request: &str) -> String {
     answer(request, |request| install::installation(&request))
 }
 
+/// Returns what is wrong with the name and the passwords for a Secret with users.
+pub fn logins(request: &str) -> String {
+    answer(request, |request: logins::Logins| Ok(request.mistakes()))
+}
+
 /// Returns the manifests of Secrets.
 ///
 /// # Example
@@ -247,7 +266,8 @@ pub fn installation(request: &str) -> String {
 /// use serde_json::{Value, json};
 ///
 /// let secrets = json!({ "s3": { "access-key-id": "A" } });
-/// let users = json!({ "secret": "people", "username": "app", "password": "b", "others": ["c", "d", "e"] });
+/// let logins = json!({ "username": "app", "password": "a", "adminPassword": "b" });
+/// let users = json!({ "secret": "people", "logins": logins, "others": ["c", "d", "e"] });
 /// let request = json!({ "namespace": "db", "secrets": secrets, "users": users });
 /// let text: Value = rqchart_wasm::api::secrets(&request.to_string()).parse().unwrap();
 /// assert!(text.as_str().unwrap().contains("\n  access-key-id: A\n"));

@@ -32,6 +32,7 @@ text_functions! {
     sizes
     commands
     edit
+    nest
     locate
     manifests
     origins
@@ -54,6 +55,7 @@ text_functions! {
     running
     convert
     installation
+    logins
     secrets
 }
 

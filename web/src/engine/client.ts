@@ -8,7 +8,7 @@ import type { OwnChart } from "./types.ts";
 import { chartRequests, WorkerQueue } from "./worker-queue.ts";
 
 /** The calls of the first worker. The second one starts with the first call that isn't one of these. */
-const FAST: ReadonlySet<Call> = new Set<Call>(["preview", "edit", "sizes", "locate", "share", "offer", "open", "commands", "convert", "load", "parse", "decode"]);
+const FAST: ReadonlySet<Call> = new Set<Call>(["preview", "edit", "nest", "logins", "sizes", "locate", "share", "offer", "conceal", "open", "commands", "convert", "load", "parse", "decode"]);
 
 /** The engine that the first worker compiles. Null if it has failed, so that later workers try by themselves. */
 let compiled: Promise<WebAssembly.Module | null> | undefined;

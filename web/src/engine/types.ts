@@ -268,6 +268,8 @@ export interface EditRequest {
   value?: Json;
   /** The old index or key, to move or rename an entry of the same list or map. Its text stays. */
   from?: string | null;
+  /** Where the new value is written. It keeps its spelling and its comments, and so its findings. */
+  source?: ValueSource | null;
 }
 
 /** The edited text, and its preview, which the page needs next. */
@@ -316,6 +318,8 @@ export interface Example {
   /** Its purpose, in one line. */
   about: string;
   text: string;
+  /** The values in that text. */
+  values: Json;
 }
 
 /** Something that a release has or lacks, and that can interact with other features. */
@@ -528,6 +532,21 @@ export interface LocateRequest {
   path: string;
 }
 
+/** What is wrong with each field of `Logins`. Null if it is right. */
+export interface LoginMistakes {
+  username: string | null;
+  password: string | null;
+  adminPassword: string | null;
+}
+
+/** The application's user, and an administrator. */
+export interface Logins {
+  username: string;
+  password: string;
+  /** The password of the user `admin`. */
+  adminPassword: string;
+}
+
 /** A release's manifests. */
 export interface Manifests {
   /** All documents in one text, as `rqchart template` prints them. */
@@ -544,6 +563,13 @@ export interface NeededSize {
   forDatabase: number;
   /** For the largest database that the voters' volumes allow. */
   forVolume: number;
+}
+
+/** Top-level keys of a text, and the top-level key that they move below. */
+export interface NestRequest {
+  text: string;
+  keys: string[];
+  below: string;
 }
 
 /** An object that differs between the two states. */
@@ -1426,14 +1452,19 @@ export type Until = "recovery" | "scaleUp" | "return";
 export interface UsersRequest {
   /** The name of the Secret. */
   secret: string;
-  username: string;
-  password: string;
-  /** The password of the user `admin`. Absent: there is no such user, and the other one gets all permissions. */
-  adminPassword?: string | null;
+  logins: Logins;
   /** Random passwords for the users of the pods. */
   others: string[];
   /** The address of the Service for clients, for applications. */
   address?: string | null;
+}
+
+/** A value in a text. */
+export interface ValueSource {
+  /** A YAML mapping. Absent: the text that is edited. */
+  text?: string | null;
+  /** JSON pointer to the value. */
+  path: string;
 }
 
 /** How a scenario ended, from the best to the worst. */
@@ -1488,6 +1519,8 @@ export interface Calls {
   commands: [request: Input, answer: Commands];
   /** Changes one setting in a text, and renders the new text. */
   edit: [request: EditRequest, answer: Edited];
+  /** Moves top-level keys below another one, as they are written. */
+  nest: [request: NestRequest, answer: string];
   /** Returns the line of a setting in a text. Null if it is not there. */
   locate: [request: LocateRequest, answer: number | null];
   /** Returns the settings that write each line of the manifests. Null if the values are invalid. */
@@ -1526,6 +1559,8 @@ export interface Calls {
   convert: [request: ConvertRequest, answer: Conversion];
   /** Returns what to do before and after manifests are applied. */
   installation: [request: InstallRequest, answer: Installation];
+  /** Checks a name and its passwords. */
+  logins: [request: Logins, answer: LoginMistakes];
   /** Returns the manifests of Secrets. */
   secrets: [request: SecretsRequest, answer: string];
   /** Packs the chart with these values. */

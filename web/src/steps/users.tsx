@@ -14,6 +14,7 @@ import { copy } from "../ui/copy.ts";
 import { download } from "../ui/download.ts";
 import { Icon } from "../ui/icon.tsx";
 import { Snippet } from "../ui/snippet.tsx";
+import { useAnswer } from "../ui/use-answer.ts";
 import { FileButton, Step } from "./step.tsx";
 
 const { users: TEXTS } = TEXT.install;
@@ -33,11 +34,17 @@ const expectedUser = computed(() => {
 effect(() => {
   username.value = expectedUser.value ?? APP;
 });
-const password = signal(randomPassword());
 const ADMIN = "admin";
-const adminPassword = signal(randomPassword());
-/** The passwords of the pods' own users. They are the same in each download. */
-const others = podPasswords();
+
+/** `others` are those of the pods' own users. */
+const newPasswords = () => ({ password: signal(randomPassword()), adminPassword: signal(randomPassword()), others: podPasswords() });
+/** By the ID of their Secret. So each download of one Secret has the same passwords, and no other Secret has them. */
+const passwords = new Map<string, ReturnType<typeof newPasswords>>();
+function passwordsOf(id: string) {
+  const known = passwords.get(id) ?? newPasswords();
+  passwords.set(id, known);
+  return known;
+}
 
 /** The Secrets that this page has made a password for since it was loaded, by ID, each with its last download. */
 const made = signal<ReadonlyMap<string, UsersRequest | null>>(new Map());
@@ -60,11 +67,10 @@ interface UsersProps {
 
 const idOf = (secret: string): string => `${release.value.namespace}/${secret}`;
 
-async function downloadUsers({ secret, address }: UsersProps): Promise<void> {
-  const [id, { namespace }] = [idOf(secret), release.peek()];
-  const users = { secret, username: username.peek(), password: password.peek(), adminPassword: adminPassword.peek(), others, address };
+async function downloadUsers(users: UsersRequest): Promise<void> {
+  const [id, { namespace }] = [idOf(users.secret), release.peek()];
   try {
-    download(`${secret}.yaml`, await ask("secrets", { namespace, secrets: {}, users }), "application/yaml");
+    download(`${users.secret}.yaml`, await ask("secrets", { namespace, secrets: {}, users }), "application/yaml");
     save("secrets", [...new Set([id, ...downloadedIds()])].slice(0, MAX_STORED), [NEW_TABS]);
     setMade(id, users);
   } catch (error) {
@@ -101,8 +107,15 @@ function EarlierPassword({ secret }: { secret: string }) {
   );
 }
 
-/** A text that is no signal can't be changed. */
-const Input = ({ title, text }: { title: string; text: Signal<string> | string }) => (
+interface InputProps {
+  title: string;
+  /** A text that is no signal can't be changed. */
+  text: Signal<string> | string;
+  /** The ID of the element that says what is wrong with it. */
+  mistakeId: string | undefined;
+}
+
+const Input = ({ title, text, mistakeId }: InputProps) => (
   <label>
     {title}
     <input
@@ -110,6 +123,8 @@ const Input = ({ title, text }: { title: string; text: Signal<string> | string }
       autocomplete="off"
       spellcheck={false}
       readOnly={typeof text === "string"}
+      aria-invalid={mistakeId === undefined ? undefined : "true"}
+      aria-describedby={mistakeId}
       value={typeof text === "string" ? text : text.value}
       onInput={(event) => {
         if (typeof text !== "string") text.value = event.currentTarget.value;
@@ -118,38 +133,50 @@ const Input = ({ title, text }: { title: string; text: Signal<string> | string }
   </label>
 );
 
-const UserFields = ({ kind, name, secret }: { kind: "app" | "admin"; name: Signal<string> | string; secret: Signal<string> }) => (
-  <>
-    <div class="secret-fields">
-      <Input title={TEXTS[kind].name} text={name} />
-      <Input title={TEXTS[kind].password} text={secret} />
-      <button type="button" aria-label={`${TEXT.copy}: ${TEXTS[kind].password}`} onClick={() => copy(secret.peek())}>
-        <Icon name="copy" /> {TEXT.copy}
-      </button>
-    </div>
-    <p class="about">{TEXTS[kind].permissions}</p>
-    {secret.value !== "" && secret.value.length < MIN_LENGTH && <p class="banner warning">{TEXTS.isShort(MIN_LENGTH)}</p>}
-  </>
-);
+interface UserProps {
+  kind: "app" | "admin";
+  name: Signal<string> | string;
+  secret: Signal<string>;
+  mistakes: Partial<Record<"name" | "password", string | null | undefined>>;
+}
 
-/** Returns why the Secret can't be made, or null. */
-function findMistake(): string | null {
-  if ([username, password, adminPassword].some(({ value }) => value === "")) return TEXTS.isEmpty;
-  return username.value === ADMIN || password.value === adminPassword.value ? TEXTS.isSame : null;
+function UserFields({ kind, name, secret, mistakes }: UserProps) {
+  const mistakeId = (field: "name" | "password"): string | undefined => (mistakes[field] ? `${kind}-${field}-mistake` : undefined);
+  return (
+    <>
+      <div class="secret-fields">
+        <Input title={TEXTS[kind].name} text={name} mistakeId={mistakeId("name")} />
+        <Input title={TEXTS[kind].password} text={secret} mistakeId={mistakeId("password")} />
+        <button type="button" aria-label={`${TEXT.copy}: ${TEXTS[kind].password}`} onClick={() => copy(secret.peek())}>
+          <Icon name="copy" /> {TEXT.copy}
+        </button>
+      </div>
+      {(["name", "password"] as const).filter(mistakeId).map((field) => (
+        <p key={field} class="problem" role="alert" id={mistakeId(field)}>
+          {TEXTS[kind][field]}: {mistakes[field]}
+        </p>
+      ))}
+      <p class="about">{TEXTS[kind].permissions}</p>
+      {secret.value !== "" && secret.value.length < MIN_LENGTH && <p class="banner warning">{TEXTS.isShort(MIN_LENGTH)}</p>}
+    </>
+  );
 }
 
 function NewPassword({ secret, address }: UsersProps) {
+  const { password, adminPassword, others } = passwordsOf(idOf(secret));
+  const logins = { username: username.value, password: password.value, adminPassword: adminPassword.value };
+  const users = { secret, logins, others, address };
   const last = made.value.get(idOf(secret)) ?? null;
-  const isCurrent = last?.username === username.value && last.password === password.value && last.adminPassword === adminPassword.value && last.address === address;
+  const { answer: mistakes } = useAnswer(async () => ask("logins", logins), JSON.stringify(logins));
   return (
     <>
-      <UserFields kind="app" name={username} secret={password} />
-      <UserFields kind="admin" name={ADMIN} secret={adminPassword} />
+      <UserFields kind="app" name={username} secret={password} mistakes={{ name: mistakes?.username, password: mistakes?.password }} />
+      <UserFields kind="admin" name={ADMIN} secret={adminPassword} mistakes={{ password: mistakes?.adminPassword }} />
       <FileButton
         name={`${secret}.yaml`}
-        state={last === null ? "missing" : isCurrent ? "current" : "outdated"}
-        obstacle={findMistake()}
-        download={() => downloadUsers({ secret, address })}
+        state={last === null ? "missing" : JSON.stringify(last) === JSON.stringify(users) ? "current" : "outdated"}
+        obstacle={Object.values(mistakes ?? {}).some(Boolean) ? TEXTS.hasMistake : null}
+        download={() => downloadUsers(users)}
         about={last === null ? TEXTS.isNew : TEXTS.keep}
       />
     </>

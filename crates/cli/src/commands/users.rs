@@ -160,12 +160,10 @@ fn read_user(argument: &str) -> Result<(String, Vec<Permission>), String> {
     let Some((name, words)) = argument.split_once('=') else {
         return Err(format!("write USER=PERMISSION, with one or more of {}", known.join(", ")));
     };
-    if Username::new(name).is_none() {
-        return Err("a name has no spaces and no colon; passwords belong into the file of --passwords".to_owned());
-    }
-    if POD_USERS.contains(&name) {
-        return Err(format!("{name} is always there, with the permissions that pods need"));
-    }
+    users::read_name(name).map_err(|mistake| match mistake {
+        users::NameMistake::Characters => format!("{mistake}; passwords belong into the file of --passwords"),
+        users::NameMistake::PodUser(_) => mistake.to_string(),
+    })?;
     let permission = |word: &str| {
         if word == CDC_PERMISSION {
             return Err(format!("only {MEMBER_USER} needs {CDC_PERMISSION}, and always has it"));

@@ -68,7 +68,7 @@ fn mistakes_are_reported_without_passwords() {
     ! error: "My_Users" can't be the name of a Secret: use lower-case letters, digits and dashes
     !        "DB" can't be the name of a namespace: use lower-case letters, digits and dashes
     !        user 1: an unknown permission; there are all, join, join-read-only, remove, execute, query, status, ready, backup, load, snapshot, leader-ops, ui
-    !        user 2: a name has no spaces and no colon; passwords belong into the file of --passwords
+    !        user 2: a name has no spaces and no colon, and only ASCII characters; passwords belong into the file of --passwords
     !        user 3: rqchart-probe is always there, with the permissions that pods need
     !        user 4: write USER=PERMISSION, with one or more of all, join, join-read-only, remove, execute, query, status, ready, backup, load, snapshot, leader-ops, ui
     exit 2

@@ -20,6 +20,7 @@
 //! 4. Read the new text and compare it with step 1. If it means something else, try again in another way, and refuse the
 //!    edit if none is left. This happens, for example, if an alias repeats the edited value elsewhere.
 
+mod as_written;
 mod change;
 pub(crate) mod comments;
 mod editor;
@@ -34,6 +35,7 @@ use serde_json::{Map, Value};
 
 use super::{Merged, file};
 use crate::encoding::without_mark;
+pub use as_written::{copy_then, nest};
 use change::{Change, keys};
 use editor::Editor;
 pub use move_entry::move_then;

@@ -61,12 +61,14 @@ struct Example {
     /// Its purpose, in one line.
     about: &'static str,
     text: &'static str,
+    /// The values in that text.
+    values: Value,
 }
 
 pub(super) fn about() -> About {
     let example = |(name, text): (&'static str, &'static str)| {
         let about = text.lines().next().unwrap_or_default().trim_start_matches("# ");
-        Example { name, about, text }
+        Example { name, about, text, values: values::file(FILE, text.as_bytes()).into_values() }
     };
     About {
         version: env!("CARGO_PKG_VERSION"),

@@ -3,7 +3,7 @@
 use rqchart::internal::diff::Difference;
 use rqchart::internal::diff::origins::Origins;
 use rqchart::internal::{diff, diff::origins, input, values};
-use rqchart_core::diagnostic::Finding;
+use rqchart_core::diagnostic::{Code, Finding};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -28,6 +28,20 @@ pub(super) struct EditRequest {
     /// The old index or key, to move or rename an entry of the same list or map. Its text stays.
     #[serde(default)]
     from: Option<String>,
+    /// Where the new value is written. It keeps its spelling and its comments, and so its findings.
+    #[serde(default)]
+    source: Option<ValueSource>,
+}
+
+/// A value in a text.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ValueSource {
+    /// A YAML mapping. Absent: the text that is edited.
+    #[serde(default)]
+    text: Option<String>,
+    /// JSON pointer to the value.
+    path: String,
 }
 
 /// Reads `null` as a value, unlike an absent field.
@@ -43,16 +57,32 @@ pub(super) struct Edited {
 }
 
 pub(super) fn edit(request: &EditRequest) -> Result<Edited, String> {
-    let EditRequest { release, text, path, value, from } = request;
+    let EditRequest { release, text, path, value, from, source } = request;
     let with_preview = |text: &str, merged: &values::Merged<'_>| {
         let preview = release.as_ref().map(|release| Preview::of(release, text, merged)).transpose()?;
         Ok(Edited { text: text.to_owned(), preview })
     };
-    let edited = match from {
-        Some(from) => values::move_then(FILE, text, path, from, with_preview),
-        None => values::edit_then(FILE, text, path, value.as_ref(), with_preview),
+    let edited = match (from, source) {
+        (Some(from), _) => values::move_then(FILE, text, path, from, with_preview),
+        (None, Some(source)) => {
+            values::copy_then(FILE, text, path, (source.text.as_ref().unwrap_or(text), &source.path), with_preview)
+        }
+        (None, None) => values::edit_then(FILE, text, path, value.as_ref(), with_preview),
     };
     edited.map_err(|refusal| refusal.to_string())?
+}
+
+/// Top-level keys of a text, and the top-level key that they move below.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct NestRequest {
+    text: String,
+    keys: Vec<String>,
+    below: String,
+}
+
+pub(super) fn nest(NestRequest { text, keys, below }: &NestRequest) -> Result<String, String> {
+    values::nest(text, keys, below).map_err(|refusal| refusal.to_string())
 }
 
 /// A setting to find in a text.
@@ -82,11 +112,15 @@ pub(super) struct DiffRequest {
 /// Returns the difference. Null if one of the texts is invalid.
 pub(super) fn difference(request: &DiffRequest) -> Result<Option<Difference>, String> {
     let DiffRequest { release, from, to } = request;
-    let (Some(from), Some(to), Ok(checked)) = (all_values(release, from), all_values(release, to), release.check())
+    let (Some(old), Some(new), Ok(checked)) = (all_values(release, from), all_values(release, to), release.check())
     else {
         return Ok(None);
     };
-    diff::diff(&*release.renderer()?, &from, &to, &checked).map_err(|error| error.to_string())
+    match diff::diff(&*release.renderer()?, &old, &new, &checked) {
+        // A template can refuse values, too, for example to ask for a password.
+        Err(_) if render(release, from).is_err() => Ok(None),
+        result => result.map_err(|error| error.to_string()),
+    }
 }
 
 /// Returns the warnings that only the new values have.
@@ -112,6 +146,26 @@ pub(super) fn all_values(release: &ReleaseTarget, text: &str) -> Option<Value> {
 
 /// Parses a text of values. `None` if it has syntax errors.
 pub(super) fn values(text: &str) -> Option<Value> {
-    let merged = values::file(FILE, text.as_bytes());
-    input::is_readable(&merged).then(|| merged.values().clone())
+    shown_values(&values::file(FILE, text.as_bytes()))
+}
+
+/// Returns the values that the page shows, and may write back. `None` if the text has syntax errors.
+///
+/// A number that the CLI refuses, such as `0022`, is the text that was typed. So the page never turns it into 22.
+pub(super) fn shown_values(merged: &values::Merged<'_>) -> Option<Value> {
+    let mut shown = input::is_readable(merged).then(|| merged.values().clone())?;
+    for finding in merged.findings().iter().filter(|it| matches!(it.code, Code::AmbiguousScalar | Code::InvalidValue)) {
+        if let Some(value @ (Value::Number(_) | Value::Null)) = shown.pointer_mut(&finding.path)
+            && let Some(at) = merged.locate(&finding.path).filter(|at| finding.location.as_ref() == Some(at))
+        {
+            *value = at
+                .text
+                .chars()
+                .skip(at.column.saturating_sub(at.text_start))
+                .take(at.length)
+                .collect::<String>()
+                .into();
+        }
+    }
+    Some(shown)
 }

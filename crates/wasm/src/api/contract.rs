@@ -6,7 +6,7 @@ use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde_json::Value;
 
-use super::changes::{DiffRequest, EditRequest, Edited, LocateRequest};
+use super::changes::{DiffRequest, EditRequest, Edited, LocateRequest, NestRequest};
 use super::links::{AttachRequest, Link, Offer, OpenRequest, Opened, ShareRequest};
 use super::preview::{Linted, Preview, Trial, TrialRequest};
 use super::request::Input;
@@ -73,6 +73,7 @@ impl Types {
         self.json::<sizes::SizesRequest, Vec<sizes::NeededSize>>("sizes", "Returns the sizes that a database needs.");
         self.json::<Input, commands::Commands>("commands", "Returns the commands that install a release.");
         self.json::<EditRequest, Edited>("edit", "Changes one setting in a text, and renders the new text.");
+        self.json::<NestRequest, String>("nest", "Moves top-level keys below another one, as they are written.");
         let about = "Returns the line of a setting in a text. Null if it is not there.";
         self.json::<LocateRequest, Option<usize>>("locate", about);
         let about = "Returns the settings that write each line of the manifests. Null if the values are invalid.";
@@ -106,6 +107,7 @@ impl Types {
         self.json::<conversions::ConvertRequest, conversions::Conversion>("convert", about);
         let about = "Returns what to do before and after manifests are applied.";
         self.json::<install::InstallRequest, install::Installation>("installation", about);
+        self.json::<super::logins::Logins, super::logins::LoginMistakes>("logins", "Checks a name and its passwords.");
         self.json::<install::SecretsRequest, String>("secrets", "Returns the manifests of Secrets.");
     }
 }

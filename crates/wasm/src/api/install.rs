@@ -7,11 +7,12 @@ use rqchart::internal::connect::{self, Application, Route, Snippet};
 use rqchart::internal::parts::{Hook, take_hooks};
 use rqchart::internal::requirements::{self, Requirement};
 use rqchart::internal::users;
-use rqchart_core::settings::{Auth, Password, Permission, User, Username};
+use rqchart_core::settings::{Auth, Password};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use super::logins::{Logins, read_password};
 use super::plans;
 
 /// The manifests of a release.
@@ -137,40 +138,12 @@ pub(super) struct SecretsRequest {
 struct UsersRequest {
     /// The name of the Secret.
     secret: String,
-    username: String,
-    password: String,
-    /// The password of the user `admin`. Absent: there is no such user, and the other one gets all permissions.
-    #[serde(default)]
-    admin_password: Option<String>,
+    logins: Logins,
     /// Random passwords for the users of the pods.
     others: [String; 3],
     /// The address of the Service for clients, for applications.
     #[serde(default)]
     address: Option<String>,
-}
-
-impl UsersRequest {
-    /// Returns the users of the tutorial, without those of the pods.
-    fn users(&self) -> Result<Vec<User>, &'static str> {
-        let user = |name: &str, password: &str, permissions: &[Permission]| -> Result<User, &'static str> {
-            let username = Username::new(name).ok_or("a user name has no spaces and no colon")?;
-            Ok(User::new(username, read_password(password)?, permissions.to_vec()))
-        };
-        let Some(admin_password) = &self.admin_password else {
-            return Ok(vec![user(&self.username, &self.password, &[Permission::All])?]);
-        };
-        if self.username == "admin" {
-            return Err("the application's user needs another name than admin");
-        }
-        Ok(vec![
-            user(&self.username, &self.password, &users::APPLICATION_PERMISSIONS)?,
-            user("admin", admin_password, &[Permission::All])?,
-        ])
-    }
-}
-
-fn read_password(text: &str) -> Result<Password, &'static str> {
-    Password::new(text).ok_or("a password has up to 1024 printable ASCII characters, without a colon")
 }
 
 /// Reads the passwords for probes, members and backups.
@@ -182,13 +155,13 @@ pub(super) fn secrets(request: &SecretsRequest) -> Result<String, String> {
     let SecretsRequest { namespace, secrets, users } = request;
     let mut all: Vec<_> =
         secrets.iter().map(|(name, texts)| users::opaque_secret(name, Some(namespace), &json!(texts))).collect();
-    if let Some(request @ UsersRequest { secret, others, address, .. }) = users {
+    if let Some(UsersRequest { secret, logins, others, address }) = users {
         let [probe, member, backup] = pod_passwords(others)?;
         let mut auth = Auth::default();
         auth.probe_password = Some(probe);
         auth.member_password = Some(member);
         auth.backup_password = Some(backup);
-        auth.users = request.users()?;
+        auth.users = logins.users()?;
         let mut secret = users::secret(secret, Some(namespace), &auth);
         users::add_client_keys(&mut secret, &auth, address.as_deref());
         all.push(secret);

@@ -1,6 +1,5 @@
 //! The preview: findings, manifests and picture of a text of values.
 
-use rqchart::internal::input;
 use rqchart::internal::objects;
 use rqchart::internal::parts::Parts;
 use rqchart::internal::views::PodView;
@@ -144,7 +143,7 @@ impl Preview {
         };
         Ok(Self {
             findings: rendered.findings.into_iter().map(PageFinding::from).collect(),
-            values: if input::is_readable(merged) { merged.values().clone() } else { Value::Null },
+            values: super::changes::shown_values(merged).unwrap_or_default(),
             topology: rendered.topology.as_deref().map(Picture::of),
             summary: rendered.topology.as_deref().map(Summary::of),
             features: rendered.topology.as_deref().map_or_default(features::describe),
@@ -254,6 +253,7 @@ impl From<Finding> for PageFinding {
         let needs_feature_gate = finding.notes().needs_feature_gate;
         let is_in_chart = |at: &&diagnostic::Location| at.source.starts_with(rqchart::internal::CHART_FILE);
         let at = finding.location.as_ref().filter(|at| !is_in_chart(at));
+        let is_for_author = at.is_none();
         Self {
             in_chart: finding.location.as_ref().filter(is_in_chart).map(|at| format!("{}:{}", at.source, at.line)),
             code: finding.code.name(),
@@ -270,7 +270,7 @@ impl From<Finding> for PageFinding {
             length: at.map(|at| at.length),
             path: finding.path,
             message: finding.message,
-            hint: finding.hint,
+            hint: finding.hint.and_then(|hint| super::hints::for_page(&hint, is_for_author)),
         }
     }
 }

@@ -3,7 +3,7 @@
 use rqchart_yaml::writer;
 use serde_json::Value;
 
-use super::tree::{Node, Tree};
+use super::tree::{Collection, Node, Tree};
 
 /// How a text is indented, and what ends its lines.
 #[derive(Debug, Clone, Copy)]
@@ -25,6 +25,11 @@ impl Format {
         let mapping_indent = mapping_indent.unwrap_or(2);
         let line_break = if tree.text.contains("\r\n") { "\r\n" } else { "\n" };
         Self { mapping_indent, list_indent: list_indent.unwrap_or(mapping_indent), line_break }
+    }
+
+    /// Returns the indentation of a collection below its key.
+    pub(super) fn indent(self, collection: &Collection) -> usize {
+        if collection.is_mapping { self.mapping_indent } else { self.list_indent }
     }
 
     /// Writes an entry of a collection whose entries begin in a column: `key: value`, or `- value`.

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::change::{keys, path as join};
 use super::refusal::Refusal;
-use super::tree::{Collection, Entry, Slot, Tree};
+use super::tree::{Collection, Entry, Tree};
 use super::{edit_then, read, read_expected, split_mark};
 use crate::values::Merged;
 
@@ -75,8 +75,7 @@ fn indices(from: &str, to: &str, length: usize) -> Option<(usize, usize)> {
 
 /// Moves an entry's text. `None` if the text doesn't have the entry, or it shares its first line with another value.
 fn move_text(tree: &Tree<'_>, parent: &[String], from: &str, to: &str) -> Option<String> {
-    let parent = parent.iter().try_fold(Slot::root(tree.root.as_ref()?), |slot, key| slot.child(key))?;
-    let collection = parent.value.collection()?;
+    let collection = tree.slot(parent)?.value.collection()?;
     if collection.is_mapping {
         Some(rename_key(tree, &collection.entries[collection.find(from)?], to))
     } else {
@@ -111,7 +110,7 @@ fn reorder(tree: &Tree<'_>, list: &Collection, from: &str, to: &str) -> Option<S
 }
 
 /// Returns the text of a list element: in brackets its value, otherwise its lines and the comments directly above them.
-fn item_range(tree: &Tree<'_>, item: &Entry, is_flow: bool) -> Option<Range<usize>> {
+pub(super) fn item_range(tree: &Tree<'_>, item: &Entry, is_flow: bool) -> Option<Range<usize>> {
     if is_flow {
         return Some(item.start..item.value.end);
     }

@@ -344,6 +344,9 @@ proptest! {
             let _ = edit(&text, &path, Some(&value));
             let _ = edit(&text, &path, None);
             let _ = move_then("", &text, &path, "0", |_, _| ());
+            let _ = copy_then("", &text, "/copy", (&text, &path), |_, _| ());
+            let _ = copy_then("", &text, &path, ("a: [1]", "/a"), |_, _| ());
+            let _ = nest(&text, &change::keys(&path), "a");
         }
     }
 
@@ -371,6 +374,13 @@ proptest! {
             words
         };
         prop_assert_eq!(words(&same.0), words(&text), "{}\nbecame\n{}", text, new);
+    }
+
+    #[test]
+    fn any_key_of_a_document_can_be_nested(text in document(), choices in vec(any::<u8>(), 1..2)) {
+        let keys = choose_keys(read("", &text).unwrap().values(), &choices);
+        let nested = nest(&text, &keys, "below");
+        prop_assert!(nested.is_ok(), "{:?} of\n{}", keys, text);
     }
 
     #[test]

@@ -89,6 +89,11 @@ impl<'n> Slot<'n> {
         Self { value, parent: None, is_in_flow: false }
     }
 
+    /// Returns the entry that has the value. `None` for the root.
+    pub(super) fn entry(self) -> Option<&'n Entry> {
+        self.parent.map(|(collection, index)| &collection.entries[index])
+    }
+
     /// Returns the value at a key or index of this one.
     pub(super) fn child(self, key: &str) -> Option<Self> {
         let collection = self.value.collection()?;
@@ -131,6 +136,11 @@ impl<'t> Tree<'t> {
             return Err(Refusal::new("the file has several YAML documents: edit the text instead"));
         }
         Ok(Self { text, root: roots.pop(), scalars: reader.scalars })
+    }
+
+    /// Returns the value at some keys.
+    pub(super) fn slot(&self, keys: &[String]) -> Option<Slot<'_>> {
+        keys.iter().try_fold(Slot::root(self.root.as_ref()?), |slot, key| slot.child(key))
     }
 
     /// Returns the line of a byte, without its line break.
