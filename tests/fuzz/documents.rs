@@ -52,7 +52,8 @@ pub(crate) fn link(bytes: &[u8], [text, ..]: [&str; 4]) {
     };
     let Ok(state) = link.and_then(|link| open(&link)) else { return };
     let values = values::file("f", state.text().as_bytes()).into_values();
-    state.finding(&values);
+    state.finding(|path| values.pointer(path).is_some());
+    assert!(rqchart::internal::conceal(&state.text(), None).is_none_or(|concealed| concealed.values.is_object()));
     if let Ok(shared) = share(&state.release, &values) {
         assert_eq!(open(&shared.link).expect("a new link opens").release, state.release);
     }

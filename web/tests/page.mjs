@@ -306,7 +306,7 @@ export const workersOf = (page) => page.workers().filter((worker) => worker.url(
 export const slowWorker = (page) => workersOf(page)[1];
 
 /** The calls of the worker for typing. */
-export const TYPING_CALLS = ["preview", "edit", "sizes", "locate", "share", "offer", "open", "commands", "convert", "load", "parse", "decode"];
+export const TYPING_CALLS = ["preview", "edit", "sizes", "locate", "share", "offer", "conceal", "open", "commands", "convert", "load", "parse", "decode"];
 
 /**
  * Holds back the answers to all calls but those in `except`. Returns a function that lets them through.

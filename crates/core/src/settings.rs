@@ -43,6 +43,7 @@ mod names;
 mod objects;
 mod pod;
 mod policy;
+mod public;
 mod readers;
 mod remote;
 mod resources;
@@ -88,6 +89,7 @@ pub use metrics::{AlertName, Alerts, Dashboard, Exporter, Metrics, Otlp, PodMoni
 pub use objects::{ExtraMetadata, ExtraObject, JsonOp, JsonOperation, Patch};
 pub use pod::{Object, Probe, ReadinessGate, Strategy, UpdateStrategy};
 pub use policy::{Egress, EgressRule, IngressRule, IpBlock, NetworkPeer, NetworkPolicy, NetworkPort, Protocol};
+pub(crate) use public::has_public_form;
 pub use readers::{Autoscaling, Metric, MetricType, ReaderBudget, ReaderStorage, Readers};
 pub use remote::{Encryption, Remote};
 pub use resources::{

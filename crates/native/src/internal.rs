@@ -10,7 +10,8 @@ pub use crate::findings::mark_free_text;
 #[cfg(feature = "load")]
 pub use crate::load::{files, helmignore::HelmIgnore, load_checked, named::resolve as resolve_path};
 pub use crate::objects::image::Image;
-pub use crate::plan::read::planned_sets::planned_sets;
+#[cfg(feature = "package")]
+pub use crate::privacy::{Concealed, conceal, secret_paths};
 pub use crate::releases::pruning::pruning_notes;
 pub use crate::render::check::finished::reported_rules;
 pub use crate::render::check::policies::has_port;

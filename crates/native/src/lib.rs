@@ -107,6 +107,8 @@ mod load;
 mod manifests;
 mod objects;
 pub mod plan;
+#[cfg(feature = "package")]
+mod privacy;
 mod releases;
 mod render;
 mod requirements;

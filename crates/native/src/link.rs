@@ -8,14 +8,17 @@
 //! - `s`: the [`State`] without its defaults: JSON, compressed (deflate), as base64url.
 //! - `p`: optionally, a scenario to simulate: JSON as base64url.
 //!
-//! No character has a meaning in a shell, which could cut the link there. Secrets are left out, because links are kept in
-//! histories and logs. Chat programs and mail clients may write `%3D` and `%2C` for `=` and `,`.
+//! No character has a meaning in a shell, which could cut the link there. Chat programs and mail clients may write `%3D` and `%2C`
+//! for `=` and `,`.
+//!
+//! Links are kept in histories and logs. So a link has only the values that are known to be no secret, and the free texts that its
+//! sender has chosen. It lists the other values.
 //!
 //! [`open`] doesn't trust a link: it limits its length, its size when decompressed, and its nesting. The values are validated
 //! later, like any others.
 
 mod compact;
-mod custom;
+mod texts;
 
 use std::io::{Read, Write};
 
@@ -33,17 +36,16 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::Chart;
-use crate::values::secrets;
 
 pub use crate::target::Target;
-pub use custom::OwnText;
+pub use texts::FreeText;
 
 /// The most characters of a link.
 const MAX_LINK: usize = 256 << 10;
 /// The most bytes of a state, as JSON.
 const MAX_JSON: u64 = 1 << 20;
-/// The most omitted secrets that a message names.
-const MAX_NAMED_SECRETS: usize = 5;
+/// The most omitted values that a message names.
+const MAX_NAMED: usize = 20;
 /// The most characters of a name in the release.
 const MAX_NAME: usize = 317;
 /// The most API versions in the release.
@@ -65,7 +67,7 @@ pub struct State {
     /// The values that differ from the defaults.
     #[serde(skip_serializing_if = "Map::is_empty")]
     pub values: Map<String, Value>,
-    /// The secrets that were left out, as JSON pointers.
+    /// The values that were left out, as JSON pointers.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub omitted: Vec<String>,
 }
@@ -91,30 +93,44 @@ impl State {
         writer::document(&compact::in_schema_order(Some(root), &Value::Object(self.values.clone())))
     }
 
-    /// Returns a warning that names the omitted secrets which `values` doesn't set either.
-    pub fn finding(&self, values: &Value) -> Option<Finding> {
-        let missing: Vec<_> = self.omitted.iter().filter(|path| values.pointer(path).is_none()).collect();
-        let named: Vec<_> = missing.iter().take(MAX_NAMED_SECRETS).map(|path| dotted(path)).collect();
-        let more = match missing.len() - named.len() {
+    /// Returns a warning that names the omitted values which are still missing.
+    ///
+    /// `is_given` says whether the user has set the value at a JSON pointer, beside the link.
+    pub fn finding(&self, is_given: impl Fn(&str) -> bool) -> Option<Finding> {
+        let values = Value::Object(self.values.clone());
+        let mut missing: Vec<String> = Vec::new();
+        for path in &self.omitted {
+            let parents = path.match_indices('/').map(|(end, _)| &path[..end]);
+            let lists: Vec<_> = parents.filter(|parent| values.pointer(parent).is_some_and(Value::is_array)).collect();
+            // The next entry has moved into the place of an omitted one, so only a new list can have both.
+            let whole_list = lists.last().filter(|list| path.rfind('/') == Some(list.len()));
+            if !(lists.iter().any(|list| is_given(list)) || whole_list.is_none() && is_given(path)) {
+                missing
+                    .push(whole_list.map_or_else(|| dotted(path), |list| format!("{} (the whole list)", dotted(list))));
+            }
+        }
+        missing.dedup();
+        let more = match missing.len().saturating_sub(MAX_NAMED) {
             0 => String::new(),
             more => format!(" and {more} more"),
         };
-        let message = format!("links contain no secrets; these are missing: {}{more}", named.join(", "));
-        let finding = Finding::warning(Code::LeftOut, "", message);
-        (!named.is_empty()).then(|| finding.with_hint("set them, or use a Secret that exists"))
+        missing.truncate(MAX_NAMED);
+        let message = format!("the link leaves out some values; these are missing: {}{more}", missing.join(", "));
+        let hint = "ask its sender, and add them with -f FILE or --set. To go on without them, add --allow left-out";
+        (!missing.is_empty()).then(|| Finding::warning(Code::LeftOut, "", message).with_hint(hint))
     }
 }
 
-/// A link, and the secrets that it doesn't contain.
+/// A link, and the values that it doesn't contain.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Shared {
     /// The link. An address can contain it without escapes.
     pub link: String,
-    /// The secrets that were left out, as JSON pointers.
+    /// The values that were left out, as JSON pointers.
     pub omitted: Vec<String>,
 }
 
-/// Makes a link. Equal releases and values give equal links, whatever the order of their keys.
+/// Makes a link without free texts. Equal releases and values give equal links, whatever the order of their keys.
 ///
 /// # Errors
 ///
@@ -128,8 +144,8 @@ pub fn share(release: &Target, values: &Value) -> Result<Shared, Box<Finding>> {
 pub struct Sharing<'a> {
     /// A chart of your own, which the link names.
     pub chart: Option<&'a Chart>,
-    /// The texts among that chart's own values that the user has chosen, as JSON pointers. `None`: those with `"writeOnly": false`.
-    pub chosen: Option<&'a [String]>,
+    /// The free texts that the user has chosen, as JSON pointers.
+    pub chosen: &'a [String],
     /// The values that an earlier link has left out, and that nobody has entered since.
     pub missing: &'a [String],
 }
@@ -140,7 +156,7 @@ impl Sharing<'_> {
     /// # Errors
     ///
     /// If the values are too large for a link.
-    pub fn share(self, release: &Target, values: &Value) -> Result<(Shared, Vec<OwnText>), Box<Finding>> {
+    pub fn share(self, release: &Target, values: &Value) -> Result<(Shared, Vec<FreeText>), Box<Finding>> {
         let (unpacked, texts) = self.unpacked(release, values)?;
         let mut shared = compress(unpacked)?;
         if let Some(chart) = self.chart {
@@ -149,15 +165,13 @@ impl Sharing<'_> {
         Ok((shared, texts))
     }
 
-    fn unpacked(self, release: &Target, values: &Value) -> Result<(Unpacked, Vec<OwnText>), Box<Finding>> {
+    fn unpacked(self, release: &Target, values: &Value) -> Result<(Unpacked, Vec<FreeText>), Box<Finding>> {
         let mut values = values.clone();
-        let (mut texts, mut omitted) = (Vec::new(), Vec::new());
-        if let Some(chart) = self.chart {
+        if self.chart.is_some() {
             remove_chart_key(&mut values);
-            (texts, omitted) = custom::remove_private(&mut values, chart, self.chosen);
         }
         refuse_chart(&values[CHART_KEY])?;
-        omitted.extend(secrets::remove(&mut values, Reference::built_in()));
+        let (texts, mut omitted) = texts::remove_private(&mut values, self.chart, self.chosen);
         for path in self.missing {
             if !omitted.iter().any(|other| is_within(path, other)) {
                 omitted.push(path.clone());
@@ -194,12 +208,12 @@ fn compress(Unpacked { json, omitted }: Unpacked) -> Result<Shared, Box<Finding>
     Ok(Shared { link: packed(&json, &deflated)?, omitted })
 }
 
-/// The state of a link before compression, and the secrets that it doesn't contain.
+/// The state of a link before compression, and the values that it doesn't contain.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Unpacked {
     /// The state, as JSON.
     pub json: String,
-    /// The secrets that were left out, as JSON pointers.
+    /// The values that were left out, as JSON pointers.
     pub omitted: Vec<String>,
 }
 

@@ -44,6 +44,8 @@ use rqchart_core::diagnostic::{Code, Finding, Location};
 
 pub(crate) use edit::{Outline, clear, comments, keep, remove_value, set_value};
 pub use edit::{Refusal, edit};
+#[cfg(feature = "package")]
+pub(crate) use edit::{remove_all, remove_comments};
 pub(crate) use findings::too_many_findings;
 pub use layer::Layer;
 pub use merged::Merged;

@@ -45,6 +45,11 @@ pub fn load(request: &str) -> String {
     answer(request, |request| charts::load(&request))
 }
 
+/// Returns the defaults that differ between two versions of a chart, unless the user's values replace them.
+pub fn defaults(request: &str) -> String {
+    answer(request, |request| charts::changed_defaults(&request))
+}
+
 /// Returns the text of a file, whose bytes are given as base64. Null if they are no text.
 ///
 /// # Example
@@ -281,9 +286,14 @@ pub fn share(request: &str) -> String {
     answer(request, |request| Ok(links::offer(&request)?.shared))
 }
 
-/// Returns such a link, and the texts of the chart that the user can choose for it.
+/// Returns such a link, and the free texts that the user can choose for it.
 pub fn offer(request: &str) -> String {
     answer(request, |request| links::offer(&request))
+}
+
+/// Returns a text without its passwords, for the browser's storage. Null if it has syntax errors.
+pub fn conceal(request: &str) -> String {
+    answer(request, |request| Ok(links::conceal(&request)))
 }
 
 /// Reads a link.

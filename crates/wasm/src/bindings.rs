@@ -39,6 +39,7 @@ text_functions! {
     diff
     share
     offer
+    conceal
     open
     simulator
     scenarios
@@ -47,6 +48,7 @@ text_functions! {
     lint
     trial
     load
+    defaults
     decode
     parse
     attach

@@ -72,6 +72,9 @@ export interface Backup {
   isEncrypted: boolean;
 }
 
+/** How sure a rule is that Kubernetes refuses an object, or that a pod doesn't start. */
+export type Blocker = "certain" | "probable";
+
 /** A disruption budget, with Kubernetes' field names. */
 export interface Budget {
   /** How many pods may be unavailable. */
@@ -100,6 +103,18 @@ export interface Capacity {
   parts: VolumePart[];
 }
 
+/** A value that differs between two versions of a chart, although the user's values are the same. */
+export interface ChangedDefault {
+  /** JSON pointer to the value. */
+  path: string;
+  /** Null if it is new. */
+  from: Json;
+  /** Null if it was removed. */
+  to: Json;
+  /** Whether it looks like a secret, or contains one. */
+  isSecret: boolean;
+}
+
 /** A setting with another value than before. */
 export interface ChangedSetting {
   /** JSON pointer to the setting. */
@@ -118,6 +133,16 @@ export interface ChartChange {
   to: string;
 }
 
+/** All that gives a value which the user doesn't set. Exported sites and browsers store this for earlier versions. */
+export interface ChartDefaults {
+  /** The chart's `values.yaml`. */
+  values: Json;
+  /** The defaults in its `custom.schema.json`, as a schema. Absent if they weren't stored: they then count as unchanged. */
+  schema?: Json;
+  /** Its version of rqlite. Absent if it wasn't stored. */
+  rqlite?: string | null;
+}
+
 /** Text to copy. */
 export interface Command {
   tool: Tool;
@@ -129,7 +154,7 @@ export interface Command {
 export interface Commands {
   /** The command that renders the manifests. */
   render: string;
-  /** The arguments of that command. */
+  /** The arguments of that command, as `rqchart plan` writes them into its steps. */
   arguments: string;
   /** The command that installs or changes the release in a cluster. */
   apply: string;
@@ -138,6 +163,16 @@ export interface Commands {
   /** The folder of a repository that Argo CD or Flux reads. */
   folder: string;
   commands: Command[];
+}
+
+/** The text of a values file without its secrets. */
+export interface Concealed {
+  /** The text, with the comments that have no secret. */
+  text: string;
+  /** The same as JSON. */
+  values: Json;
+  /** The secrets that were removed, as JSON pointers. In a list, later entries have moved up. */
+  omitted: string[];
 }
 
 /** The kind of a consequence. Its name is stable. */
@@ -167,6 +202,8 @@ export interface ConvertRequest {
   release: string;
   /** Random passwords for the users of the pods. */
   passwords: string[];
+  /** Whether the database keeps the image of its chart. The notes then list `image` as not carried over. */
+  keepsImage?: boolean;
 }
 
 /** Values that were converted from those of the official chart. */
@@ -190,6 +227,15 @@ export type Correction = {
 } | {
   move: string;
 };
+
+/** Two versions of a chart, and the user's values. */
+export interface DefaultsRequest {
+  /** The defaults of the version that the values were made for. */
+  from: ChartDefaults;
+  /** The id of a loaded chart. Null for the built-in one. */
+  to?: string | null;
+  values: Json;
+}
 
 /** Values that were derived from the objects of a cluster. */
 export interface Derived {
@@ -395,8 +441,8 @@ export interface Finding {
   hint?: string | null;
   /** The correction that the hint proposes. */
   correction?: Correction | null;
-  /** Whether Kubernetes would refuse an object, as far as rqchart knows its fields. */
-  isRefusal?: boolean;
+  /** Set if the warning says that Kubernetes refuses an object, or that a pod starts in no cluster. */
+  blocker?: Blocker | null;
   /** The built-in scenario that shows the problem. */
   scenario?: string | null;
   /** The file and line of the chart, if the mistake is there. */
@@ -411,6 +457,14 @@ export interface Finding {
 
 /** The order in which pods start. */
 export type Formation = "ordered" | "parallel";
+
+/** Free text that the user can choose for a link: a text, a list with texts, or the value of an unknown key. */
+export interface FreeText {
+  /** JSON pointer to the value. */
+  path: string;
+  /** The value without the secrets in it. */
+  value: Json;
+}
 
 export interface Group {
   id: string;
@@ -608,7 +662,7 @@ export interface ObjectRef {
 /** A link, and the texts that the user can choose for it. */
 export interface Offer {
   shared: Shared;
-  texts: OwnText[];
+  texts: FreeText[];
 }
 
 /** A built-in scenario. */
@@ -633,7 +687,7 @@ export interface Opened {
   text: string;
   /** The same as JSON. */
   values: Json;
-  /** The secrets that the link leaves out, as JSON pointers. */
+  /** The values that the link leaves out, as JSON pointers. */
   omitted: string[];
   /** Whether the release runs already. */
   running: boolean;
@@ -667,17 +721,8 @@ export interface OwnChart {
   text: string;
   /** The comments in that file. */
   comments: KeyComments[];
-}
-
-/** One of a chart's own values that may be private: a text, a list of texts, or a number such as a PIN. */
-export interface OwnText {
-  /** JSON pointer to the value. */
-  path: string;
-  /** JSON pointer to the outermost list of mappings that contains it. Such a list replaces the chart's list as a whole. */
-  list: string | null;
-  privacy: Privacy;
-  /** Whether the chart has the same value there. */
-  isDefault: boolean;
+  /** What to keep for a comparison with a later version. */
+  defaults: ChartDefaults;
 }
 
 /** The text of values. */
@@ -1083,9 +1128,6 @@ export interface Preview {
   capacity: Capacity | null;
 }
 
-/** Whether a link may have a text. */
-export type Privacy = "public" | "unknown" | "secret";
-
 /** The release that the values are for, before it is checked: a `Target` as JSON. */
 export interface ReleaseTarget {
   /** Its name, and the prefix of its objects. */
@@ -1295,17 +1337,17 @@ export interface ShareRequest {
   text: string;
   /** Whether the release runs already. */
   running?: boolean;
-  /** The texts among the chart's own values that the link has, as JSON pointers. Absent: those with `"writeOnly": false`. */
-  chosen?: string[] | null;
+  /** The free texts that the user has chosen for the link, as JSON pointers. */
+  chosen?: string[];
   /** The values that an earlier link has left out, and that nobody has entered since. */
   missing?: string[];
 }
 
-/** A link, and the secrets that it doesn't contain. */
+/** A link, and the values that it doesn't contain. */
 export interface Shared {
   /** The link. An address can contain it without escapes. */
   link: string;
-  /** The secrets that were left out, as JSON pointers. */
+  /** The values that were left out, as JSON pointers. */
   omitted: string[];
 }
 
@@ -1507,6 +1549,8 @@ export interface ZipRequest {
 export interface Calls {
   /** Loads a chart, so that releases can name it. */
   load: [request: LoadRequest, answer: OwnChart];
+  /** Returns the defaults that differ between two versions of a chart. */
+  defaults: [request: DefaultsRequest, answer: ChangedDefault[]];
   /** Returns the text of a file in base64. Null if it is no text. */
   decode: [request: string, answer: string | null];
   /** Returns the values in a text, as the only entry. Null if it has syntax errors. */
@@ -1533,6 +1577,8 @@ export interface Calls {
   offer: [request: ShareRequest, answer: Offer];
   /** Renders values that the page only tries. */
   trial: [request: TrialRequest, answer: Trial];
+  /** Returns a text without its passwords. Null if it has syntax errors. */
+  conceal: [request: Input, answer: Concealed | null];
   /** Reads a link. */
   open: [request: OpenRequest, answer: Opened];
   /** Returns the simulator for a cluster. Null if the values are invalid. */

@@ -41,6 +41,11 @@ export async function openText(setting: Setting, path = setting.path): Promise<v
     // An object has fields for its defaults.
     edit({ path: setting.path, value: setting.kind === "object" ? {} : (setting.default ?? setting.blank) });
   }
+  await showInText(path);
+}
+
+/** Shows the line of a value in values.yaml, or else that of its nearest parent. */
+export async function showInText(path: string): Promise<void> {
   await whenChecked();
   const now = text.peek();
   for (let place = path; place !== ""; place = parentOf(place)) {

@@ -3,7 +3,7 @@ import type { Json } from "../engine/types.ts";
 import { objectOf } from "../state/json.ts";
 
 /** The last words of a secret's name. */
-const SECRET = /(password|passwd|passphrase|\bpass|\bpwd|secret|token|credential|authorization|(api|access|private|secret|encryption|license|signing|tls|auth|ssh|gpg|pgp|rsa|host|deploy|master|account) ?key)s?( value| base| hash| pem| data)?$| key value$/;
+const SECRET = /(password|passwd|passphrase|\bpass|\bpwd?|secret|token|credential|authorization|(api|access|private|secret|encryption|license|signing|tls|auth|ssh|gpg|pgp|rsa|host|deploy|master|account) ?key)s?( value| base| hash| pem| data)?$| key value$/;
 /** Names of Kubernetes Secrets, and of their keys. */
 const REFERENCE = /\bexisting\b|\b(tls|pull|from|vars|ca|cert) secrets?$/;
 

@@ -12,16 +12,20 @@ export function Dialog({ title, children }: { title: string; children: Component
   useEffect(() => {
     // The dialog shows notices too. An earlier one isn't about it.
     notice.value = null;
-    element.current?.showModal();
-    element.current?.querySelector<HTMLElement>("textarea:not([readonly])")?.focus();
+    // The page can close the dialog and ask for it again, before it is drawn anew.
+    return dialog.subscribe((wanted) => {
+      if (wanted !== name.current || element.current?.open !== false) return;
+      element.current.showModal();
+      element.current.querySelector<HTMLElement>("textarea:not([readonly])")?.focus();
+    });
   }, []);
   return (
     <dialog
       ref={element}
       aria-labelledby="dialog-title"
-      onClose={() => {
-        // The event comes with a delay, so another dialog may have taken the place of this one.
-        if (dialog.peek() === name.current) dialog.value = null;
+      onClose={({ currentTarget: { isConnected, open } }) => {
+        // The event comes with a delay, so this dialog may be open again, or another one may have taken its place.
+        if (isConnected && !open && dialog.peek() === name.current) dialog.value = null;
       }}
     >
       <div class="dialog-head">

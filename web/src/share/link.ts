@@ -19,7 +19,6 @@ import { openLinked, restoreOwn, restoreVisit } from "../state/visits.ts";
 import { TEXT } from "../text.ts";
 import { addressChoices, currentLink, followHistory, isNewEntry, writeLink } from "./address.ts";
 import { choices } from "./choices.ts";
-import { quoteSecretNumbers } from "./numbers.ts";
 import { SCENARIO_PART } from "./place.ts";
 
 /** Why the link in the address can't be opened. */
@@ -115,7 +114,7 @@ async function openLink(hash: string, values: string): Promise<void> {
 /** Makes the link of a draft, and writes it into the address if the draft is still open. */
 function updateAddress(of: Draft, scenario: string, running = isRunning.peek()): void {
   const missing = missingValues.peek();
-  quoteSecretNumbers(of).then(async (quoted) => ask("share", { ...quoted, running, missing })).then(
+  ask("share", { ...of, running, missing }).then(
     ({ link: values }) => {
       const link = values + scenario;
       const isTooLong = link.length > MAX_LENGTH;

@@ -1,7 +1,7 @@
-// Asks for the values that a link has left out: its passwords, and the texts of a chart that its sender hasn't chosen.
+// Asks for the values that a link or a stored draft lacks: passwords, and the free texts that a link's sender hasn't chosen.
 import { signal } from "@preact/signals";
+import { showInText } from "../form/field-value.ts";
 import { isMaskedAt } from "../form/own/masks.ts";
-import { defaultAt } from "../form/own/passwords.ts";
 import { nameInChart } from "../form/schema.ts";
 import { settingAt } from "../form/visible.ts";
 import { CUSTOM } from "../state/chart.ts";
@@ -9,7 +9,7 @@ import { editTogether } from "../state/edits.ts";
 import { isRunning } from "../state/existing.ts";
 import { dotted, type Edit, isWithin, keysOf, parentOf, valueAt } from "../state/json.ts";
 import { goOnWithout, missingValues } from "../state/omitted.ts";
-import { passwordLike } from "../state/password.ts";
+import { randomPassword } from "../state/password.ts";
 import { values } from "../state/results.ts";
 import { dialog, showSetting } from "../state/views.ts";
 import { TEXT } from "../text.ts";
@@ -25,9 +25,9 @@ const typed = signal<Readonly<Record<string, string>>>({});
 /** The values that the user goes on without. */
 const left = signal<ReadonlySet<string>>(new Set());
 
-const isOfChart = (path: string): boolean => isWithin(path, `/${CUSTOM}`);
-const isPassword = (path: string): boolean => !isOfChart(path) || isMaskedAt(values.value, path);
-const takesText = (path: string): boolean => !isOfChart(path) || ["text", "integer", undefined].includes(settingAt(path)?.kind);
+const isPassword = (path: string): boolean => isMaskedAt(values.value, path);
+/** Other credentials belong to somebody else, who must know them. */
+const canBeGenerated = (path: string): boolean => isWithin(path, "/auth") && settingAt(path)?.isSecret === true;
 
 function titleAt(path: string): string {
   const setting = settingAt(path);
@@ -40,7 +40,7 @@ function entering(paths: readonly string[]): Edit[] {
   const lengths = new Map<string, number>();
   return paths.flatMap((path) => {
     const [text = "", list] = [typed.peek()[path], valueAt(values.peek(), parentOf(path))];
-    const value = isOfChart(path) && settingAt(path)?.kind === "integer" && /^\d{1,15}$/.test(text) ? Number(text) : text;
+    const value = settingAt(path)?.kind === "integer" && /^\d{1,15}$/.test(text) ? Number(text) : text;
     if (!Array.isArray(list)) return [{ path, value }];
     const end = lengths.get(parentOf(path)) ?? list.length;
     lengths.set(parentOf(path), end + 1);
@@ -59,18 +59,21 @@ function use(): void {
 }
 
 function generate(): void {
-  const passwords = missingValues.peek().filter((path) => isPassword(path) && takesText(path));
-  typed.value = { ...Object.fromEntries(passwords.map((path) => [path, passwordLike(String(defaultAt(path)))])), ...typed.peek() };
+  const passwords = missingValues.peek().filter(canBeGenerated);
+  typed.value = { ...typed.peek(), ...Object.fromEntries(passwords.map((path) => [path, typed.peek()[path] || randomPassword()])) };
 }
 
-export function MissingValues() {
+export function MissingValues({ isFromLink = true }: { isFromLink?: boolean }) {
   const paths = missingValues.value;
   const isEmpty = Object.keys(typed.value).length === 0 && left.value.size === 0;
   const areSecrets = paths.every(isPassword);
+  const { title, titleWithTexts, about, aboutTexts } = isFromLink ? TEXTS.link : TEXTS.draft;
+  const hasOwnPasswords = paths.some(canBeGenerated);
   return (
-    <Dialog title={areSecrets ? TEXTS.title : TEXTS.titleWithTexts}>
-      {paths.some(isPassword) && <p>{isRunning.value ? TEXTS.aboutRunning : TEXTS.about}</p>}
-      {!areSecrets && <p>{TEXTS.aboutTexts}</p>}
+    <Dialog title={areSecrets ? title : titleWithTexts}>
+      <p>
+        {areSecrets ? about : aboutTexts} {hasOwnPasswords && (isRunning.value ? TEXTS.aboutRunning : TEXTS.aboutNew)}
+      </p>
       {paths.map((path) => (
         <MissingValue key={path} path={path} />
       ))}
@@ -78,7 +81,7 @@ export function MissingValues() {
         <button type="button" class="main" disabled={isEmpty} title={isEmpty ? TEXTS.needsText : undefined} onClick={use}>
           {TEXTS.use}
         </button>
-        {!isRunning.value && paths.some(isPassword) && (
+        {!isRunning.value && hasOwnPasswords && (
           <button type="button" onClick={generate}>
             {TEXTS.generate}
           </button>
@@ -104,26 +107,29 @@ function MissingValue({ path }: { path: string }) {
       {typeof variable === "string" ? variable : titleAt(path)} <code>{name}</code>
     </span>
   );
-  const showField = (): void => {
+  // Without a setting, nothing tells the type of the value.
+  const kind = settingAt(path)?.kind;
+  const [takesText, hasField] = [kind === "text" || kind === "integer", kind !== undefined && kind !== "any"];
+  const mayBeText = !hasField && (isPassword(path) || isWithin(path, `/${CUSTOM}`) || path.endsWith("/value"));
+  const leave = (): void => {
     use();
-    showSetting(path);
+    if (hasField) showSetting(path);
+    else void showInText(path);
   };
   return (
     <div class="missing" role="group" aria-label={TEXTS.group(missingValues.value.indexOf(path))}>
-      {takesText(path) && !isLeft ? (
+      {!isLeft && (takesText || mayBeText) ? (
         <label class="stack">
           {title}
           <TextInput id={`missing${path}`} value={typed.value[path] ?? ""} setText={(text) => (typed.value = { ...typed.value, [path]: text })} />
         </label>
       ) : (
-        <p>
-          {title}{" "}
-          {!isLeft && (
-            <button type="button" class="quiet" onClick={showField}>
-              {TEXTS.showField}
-            </button>
-          )}
-        </p>
+        <p>{title}</p>
+      )}
+      {!isLeft && !takesText && (
+        <button type="button" class="quiet" onClick={leave}>
+          {hasField ? TEXTS.showField : TEXTS.showText}
+        </button>
       )}
       <label class="check">
         <input type="checkbox" checked={isLeft} onChange={() => (left.value = new Set(isLeft ? [...left.value].filter((other) => other !== path) : [...left.value, path]))} /> {TEXTS.without}

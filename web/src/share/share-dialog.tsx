@@ -1,11 +1,12 @@
-// The dialog Share. With a chart, its link can have more than that in the address bar.
+// The dialog Share. Its link has the free texts that the user ticks, which the address bar never has.
 import { signal } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
+import type { FreeText } from "../engine/types.ts";
 import { formatValue } from "../form/schema.ts";
 import { loadCommand } from "../install/load-command.ts";
-import { chart, chartFlag } from "../state/chart.ts";
+import { chartFlag } from "../state/chart.ts";
 import { hostedChart } from "../state/charts.ts";
 import { source } from "../state/data.ts";
 import { type Draft, draft, release } from "../state/draft.ts";
@@ -20,36 +21,32 @@ import { urlOf } from "./address.ts";
 import { choices } from "./choices.ts";
 import { Dialog } from "./dialog.tsx";
 import { MAX_LENGTH, scenarioPart } from "./link.ts";
-import { quoteSecretNumbers } from "./numbers.ts";
-import { chosenPaths, type Row, rowsOf } from "./texts.ts";
+import { isUsual } from "./texts.ts";
 
 /** The user's choices. One for a text doesn't count for the next text in its place. */
 const ticks = signal<ReadonlyMap<string, boolean>>(new Map());
-const keyOf = ({ path, value }: Row): string => JSON.stringify([path, value]);
-const isTicked = (row: Row): boolean => !row.isMasked && (ticks.value.get(keyOf(row)) ?? row.isUsual);
+const keyOf = ({ path, value }: FreeText): string => JSON.stringify([path, value]);
+const isTicked = (row: FreeText): boolean => ticks.value.get(keyOf(row)) ?? isUsual(row);
 
-function tick(rows: readonly Row[], isOn: boolean): void {
+function tick(rows: readonly FreeText[], isOn: boolean): void {
   ticks.value = new Map([...ticks.peek(), ...rows.map((row) => [keyOf(row), isOn] as const)]);
 }
 
 interface Offer {
   link: string;
   omitted: readonly string[];
-  rows: readonly Row[];
+  rows: readonly FreeText[];
 }
 
 async function makeOffer(now: Draft): Promise<Offer> {
-  const state = { running: isRunning.peek(), missing: missingValues.peek() };
-  const quoted = await quoteSecretNumbers(now);
-  const [{ shared, texts }, [values = null]] = await Promise.all([ask("offer", { ...quoted, ...state }), ask("parse", now.text)]);
-  const rows = rowsOf(texts, values);
-  if (rows.length === 0) return { ...shared, rows };
-  const chosen = chosenPaths(rows, isTicked);
-  return { ...(await ask("offer", { ...(await quoteSecretNumbers(now, chosen)), ...state, chosen })).shared, rows };
+  const request = { ...now, running: isRunning.peek(), missing: missingValues.peek() };
+  const { shared, texts: rows } = await ask("offer", request);
+  const chosen = rows.filter(isTicked).map(({ path }) => path);
+  return { ...(chosen.length === 0 ? shared : await ask("share", { ...request, chosen })), rows };
 }
 
 /** While a choice isn't in the link yet, the rows stay, but there is no link. */
-function useOffer(): { offer: Offer | null; rows: readonly Row[]; failure: string | null } {
+function useOffer(): { offer: Offer | null; rows: readonly FreeText[]; failure: string | null } {
   const [state, setState] = useState<{ offer?: Offer; failure?: string | null; inputs?: unknown[] }>({});
   const inputs = [draft.value, ticks.value, isRunning.value, missingValues.value];
   useEffect(() => {
@@ -70,26 +67,25 @@ export function ShareDialog() {
   const { offer, rows, failure } = useOffer();
   const link = offer === null ? "" : offer.link + scenarioPart.value;
   const error = failure ?? (link.length > MAX_LENGTH ? TEXT.share.tooLong : null);
-  const changed = rows.filter(({ isDefault }) => !isDefault);
   return (
     <Dialog title={TEXT.share.title}>
       <p>
-        {TEXT.share.about} {changed.length === 0 && TEXT.share.inAddress}
+        {TEXT.share.about} {rows.length === 0 && TEXT.share.inAddress}
       </p>
-      {changed.length > 0 && <Texts rows={changed} />}
+      {rows.length > 0 && <Texts rows={rows} />}
       {error !== null && <p class="banner error">{error}</p>}
-      {error === null && (offer !== null || changed.length > 0) && <Link link={link} omitted={offer?.omitted ?? []} />}
+      {error === null && (offer !== null || rows.length > 0) && <Link link={link} omitted={offer?.omitted ?? []} />}
     </Dialog>
   );
 }
 
-function Texts({ rows }: { rows: readonly Row[] }) {
-  const { title, about, all, masked, inList } = TEXT.share.texts;
+function Texts({ rows }: { rows: readonly FreeText[] }) {
+  const { title, about, all } = TEXT.share.texts;
   return (
     <fieldset class="texts">
       <legend>{title}</legend>
       <p class="about">
-        {about} {rows.some(({ list }) => list) && inList}{" "}
+        {about}{" "}
         <button type="button" class="quiet" onClick={() => tick(rows, true)}>
           {all}
         </button>
@@ -98,9 +94,9 @@ function Texts({ rows }: { rows: readonly Row[] }) {
         {rows.map((row) => (
           <li key={row.path}>
             <label>
-              <input type="checkbox" checked={isTicked(row)} disabled={row.isMasked} onChange={(event) => tick([row], event.currentTarget.checked)} />
+              <input type="checkbox" checked={isTicked(row)} onChange={(event) => tick([row], event.currentTarget.checked)} />
               <span>
-                <code>{dotted(row.path)}</code> <span>{row.isMasked ? masked : typeof row.value === "string" ? formatValue(row.value) : JSON.stringify(row.value)}</span>
+                <code>{dotted(row.path)}</code> <span>{typeof row.value === "string" ? formatValue(row.value) : JSON.stringify(row.value)}</span>
               </span>
             </label>
           </li>
@@ -119,11 +115,11 @@ function Link({ link, omitted }: { link: string; omitted: readonly string[] }) {
     <>
       <label class="stack">
         {TEXT.share.link}
-        <textarea readOnly rows={chart.value === null ? 4 : 2} value={url} onFocus={(event) => event.currentTarget.select()} />
+        <textarea readOnly rows={3} value={url} onFocus={(event) => event.currentTarget.select()} />
       </label>
       {omitted.length > 0 && (
         <p class="banner warning">
-          {chart.value === null ? TEXT.share.omitted : TEXT.share.texts.omitted} <code>{omitted.map(dotted).join(", ")}</code>
+          {TEXT.share.omitted} <code>{omitted.map(dotted).join(", ")}</code>
         </p>
       )}
       {release.value.chart !== undefined && release.value.chart !== hostedChart.value?.id && <p>{TEXT.chart.inLink}</p>}

@@ -6,13 +6,10 @@ export const share = {
   inAddress: "It is also in the address bar.",
   texts: {
     title: "Which of your texts may the link have?",
-    about: "Everybody who gets the link can read them. The recipient is asked for the others.",
-    inList: "A list also brings the texts that you haven’t changed.",
+    about: "These texts could contain a password, and everybody who gets the link can read them. Values that look like passwords are always left out.",
     all: "Tick all",
-    masked: "masked, so never in a link",
-    omitted: "The recipient must enter:",
   },
-  omitted: "Secrets aren’t included:",
+  omitted: "The link leaves these out, so the recipient must enter:",
   scenario: "The link includes your scenario.",
   running: "The link says that this release runs already, so it offers no commands for a first install.",
   source: {
@@ -31,15 +28,25 @@ export const share = {
 } as const;
 
 export const missingValues = {
-  title: "This link has no passwords",
-  titleWithTexts: "This link leaves out some values",
-  aboutTexts: "Its sender has changed these values, but hasn’t put them into the link. Ask for them, or go on with the chart’s defaults.",
+  link: {
+    title: "This link has no passwords",
+    titleWithTexts: "This link leaves out some values",
+    about: "Links never contain passwords.",
+    aboutTexts: "Its sender has changed these values, but hasn’t put them into the link. Ask for them, or go on with the defaults.",
+  },
+  draft: {
+    title: "Your passwords aren’t in this tab",
+    titleWithTexts: "Some values aren’t in this tab",
+    about: "The page keeps passwords only in the tab in which you entered them. Go back to that tab, or enter them again.",
+    aboutTexts: "The page doesn’t store values that look like passwords. Enter them again, or go on with the defaults.",
+  },
   group: (index: number): string => `Value ${index + 1}`,
   without: "Go on without it",
   withoutRest: "Go on without the empty ones",
   showField: "Set it in the form",
-  about: "Links never contain passwords. For a cluster that runs already, enter its own ones. For a new cluster you can generate them.",
-  aboutRunning: "Links never contain passwords. This cluster runs already, so enter its own ones: new ones would lock its clients out.",
+  showText: "Write it in values.yaml",
+  aboutNew: "For a cluster that runs already, enter its own passwords. For a new cluster, you can generate those of the database.",
+  aboutRunning: "This cluster runs already, so enter its own passwords: new ones would lock its clients out.",
   use: "Use these",
   generate: "Generate",
   later: "Not now",

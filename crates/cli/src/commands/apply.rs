@@ -5,6 +5,7 @@ mod stored_values;
 use clap::Args;
 use rqchart::Chart;
 use rqchart::internal::SecretSearch;
+use rqchart_core::diagnostic::Code;
 use rqchart_core::internal::remove_chart_key;
 use rqchart_core::plan::Source;
 use rqchart_live::internal::{ClusterExt as _, DesiredExt as _, Presets, RevisionExt as _};
@@ -12,7 +13,7 @@ use rqchart_live::{Cluster, Desired, Revision};
 
 use crate::failure::Failure;
 use crate::flags::{ChartArgs, FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
-use crate::input::sources::Sources;
+use crate::input::sources::{Sources, require_whole_link};
 use crate::live::ConnectionArgs;
 use crate::live::change::{ChangeArgs, EXIT_CODES};
 use crate::plan::side::template_command;
@@ -96,7 +97,16 @@ pub(crate) fn upgrade(args: &UpgradeArgs) -> Result<Verdict, Failure> {
 fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
     let place = PlaceArgs { chart: args.chart.clone(), ..PlaceArgs::default() };
     let mut releases = Releases::read(&place, &args.values)?;
-    releases.single(None)?; // pulls the chart before anything else is started
+    let release = releases.single(None)?; // pulls the chart before anything else is started
+    // Only the stored values could complete a link.
+    if !args.reuse_values && !args.change.allowed_warnings().contains(&Code::LeftOut.name()) {
+        let mut findings = require_whole_link(releases.sources.link_findings(&release.values(), release.chart()));
+        findings.retain(|finding| finding.code == Code::LeftOut);
+        if !findings.is_empty() {
+            report::findings(&findings);
+            return Ok(Verdict::Findings);
+        }
+    }
     let mut connection = args.connection.allowing(args.change.allowed());
     let link = releases.sources.target();
     connection.namespace = connection.namespace.or(args.values.from_link.as_ref().map(|_| link.namespace));
@@ -173,7 +183,7 @@ impl ApplyArgs {
         let release = releases.single(Some(name))?;
         let rendered = release.run(Operation::Lint)?;
         let rules = FindingArgs { strict: self.strict, allow: self.change.allowed_warnings(), show_values: false };
-        let findings = rules.filter(rendered.findings.clone());
+        let findings = require_whole_link(rules.filter(rendered.findings.clone()));
         report::findings(&findings);
         if rules.verdict(&findings) != Verdict::Fine {
             return Ok(None);

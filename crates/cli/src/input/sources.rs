@@ -7,14 +7,16 @@ use rqchart::internal::link::{self, State};
 use rqchart::internal::values::{self, Layer};
 use rqchart::values::Merged;
 use rqchart::{Application, Chart, Target};
-use rqchart_core::diagnostic::{Code, Finding};
+use rqchart_core::diagnostic::{Code, Finding, Severity};
 use rqchart_core::internal::rules::elsewhere::EMPTY_INPUT;
-use serde_json::Value;
 
 use super::files::{check_pipe, display_name, is_pipe};
 use crate::failure::Failure;
 use crate::flags::ValueArgs;
 use crate::report;
+
+/// The name of a link's values in findings.
+const LINK: &str = "--from-link";
 
 /// Everything that the value flags name, read into memory.
 pub(crate) struct Sources<'a> {
@@ -88,7 +90,7 @@ impl<'a> Sources<'a> {
         self.link.iter().flatten().next().map_or_else(Target::default, |(state, _)| state.release.clone())
     }
 
-    /// Returns what is wrong with the link: an error if it is invalid or for another chart, a warning if it has left out secrets.
+    /// Returns what is wrong with the link: an error if it is invalid or for another chart, a warning if it has left out values.
     pub(crate) fn link_findings(&self, values: &Merged<'_>, chart: &Chart) -> Vec<Finding> {
         let (Some(text), Some(opened)) = (&self.args.from_link, &self.link) else { return Vec::new() };
         let (state, wanted) = match (opened, link::chart(text)) {
@@ -102,13 +104,12 @@ impl<'a> Sources<'a> {
             finding(Code::InvalidLink, "", format!("the link is for the chart {name} {version}"))
                 .with_hint(format!("add --chart {name}-{version}.tgz"))
         });
-        // The chart's default doesn't replace a value that the link has left out.
-        let mut missing = state.clone();
-        missing.omitted.retain(|path| {
-            let is_unset = values.values().pointer(path).is_none_or(Value::is_null);
-            is_unset || values.locate(path).is_some_and(|at| at.source == CHART_VALUES)
-        });
-        other_chart.into_iter().chain(missing.finding(&Value::Null)).collect()
+        // Neither the chart's default nor a preset replaces a value that the link has left out.
+        let is_own = |source: &str| source != CHART_VALUES && source != LINK && !source.starts_with("--preset");
+        let is_given = |path: &str| {
+            values.values().pointer(path).is_some() && values.locate(path).is_some_and(|at| is_own(&at.source))
+        };
+        other_chart.into_iter().chain(state.finding(is_given)).collect()
     }
 
     /// Returns the layers of values, from the lowest to the highest.
@@ -118,7 +119,7 @@ impl<'a> Sources<'a> {
         layers.extend(reused.iter().map(|text| Layer::File { name: "--reuse-values", text: text.as_bytes() }));
         layers.extend(presets.iter().map(|(name, text)| Layer::File { name, text: text.as_bytes() }));
         let link = link.iter().flatten();
-        layers.extend(link.map(|(_, text)| Layer::File { name: "--from-link", text: text.as_bytes() }));
+        layers.extend(link.map(|(_, text)| Layer::File { name: LINK, text: text.as_bytes() }));
         layers.extend(files.iter().map(|(name, text)| Layer::File { name, text }));
         layers.extend(args.set_json.iter().map(|set| Layer::SetJson(set)));
         layers.extend(args.set.iter().map(|set| Layer::Set(set)));
@@ -133,7 +134,7 @@ impl<'a> Sources<'a> {
 #[cfg(feature = "live")]
 impl Sources<'_> {
     /// Puts values below all others.
-    pub(crate) fn reuse(&mut self, values: &Value) {
+    pub(crate) fn reuse(&mut self, values: &serde_json::Value) {
         self.reused = Some(rqchart::internal::yaml_document(values));
     }
 
@@ -172,7 +173,7 @@ impl Sources<'_> {
 
     /// Returns whether any source sets a value, or tries to.
     pub(crate) fn has_values(&self) -> bool {
-        Self::has_content(&self.layers())
+        Self::has_content(&self.layers()) || self.link.iter().flatten().any(|(state, _)| !state.omitted.is_empty())
     }
 
     fn has_content(layers: &[Layer<'_>]) -> bool {
@@ -180,6 +181,14 @@ impl Sources<'_> {
         merged.values().as_object().is_some_and(|map| !map.is_empty())
             || merged.findings().iter().any(Finding::is_error)
     }
+}
+
+/// Makes it an error that a link has left out values. For commands that change a cluster, which would lose these values.
+pub(crate) fn require_whole_link(mut findings: Vec<Finding>) -> Vec<Finding> {
+    for finding in findings.iter_mut().filter(|finding| finding.code == Code::LeftOut) {
+        finding.severity = Severity::Error;
+    }
+    findings
 }
 
 /// Returns the text of an example that `--preset` takes.

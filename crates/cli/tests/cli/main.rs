@@ -30,6 +30,7 @@ mod import;
 mod interrupted;
 mod kubeconfig;
 mod limits;
+mod links;
 mod lint;
 mod named_charts;
 mod output_dir;

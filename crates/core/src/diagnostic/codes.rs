@@ -52,8 +52,8 @@ codes! {
         Error Command "rqchart lint --from-link v=9"
     }
     LeftOut "left-out" {
-        because "Links never contain secrets, because browsers and servers log them. The values behind this link had some and are rendered without them."
-        fix "Set the secrets in a values file, or name a Secret that exists."
+        because "A link has no secrets, and only the free texts that its sender has chosen, because browsers and chat programs keep links. This link leaves out some values. `apply` and `plan` refuse it, and other commands render without these values."
+        fix "Ask the sender, and add the values with `-f` or `--set`. To go on without them, add `--allow left-out`."
         Warning Command "rqchart lint --from-link v=1,s=FcoxCoAwDAXQu_xZ6N5TCI7iEG3QglppUhVK7l46veVVvHQWFvgKKnp0-Y-i8d4n3jIrPAhmA9IVVTnAz3C9uienlUcS-VIOWKwB"
     }
     ScalarOverMap "scalar-over-map" {

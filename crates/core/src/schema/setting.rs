@@ -4,6 +4,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
+use crate::settings::has_public_form;
+
 /// A setting, as the schema describes it.
 #[derive(Debug, Clone, Copy)]
 pub struct Setting<'a> {
@@ -171,6 +173,21 @@ impl<'a> Setting<'a> {
     /// Whether the value is a secret, which programs must never show.
     pub fn is_secret(&self) -> bool {
         self.get("writeOnly").is_some_and(|secret| *secret == json!(true))
+    }
+
+    /// Whether a text or a number is known to be no secret: it is a number, a choice, or text of a form such as a name.
+    ///
+    /// ```
+    /// # use rqchart_core::internal::schema::Reference;
+    /// let size = Reference::built_in().find("storage.size").unwrap();
+    /// assert!(size.is_public(&"20Gi".into()) && !size.is_public(&"hunter2".into()));
+    /// assert!(!Reference::built_in().find("initSql.text").unwrap().is_public(&"SELECT 1".into()));
+    /// ```
+    pub fn is_public(&self, value: &Value) -> bool {
+        let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+        value.is_number() && (self.accepts("integer") || self.accepts("number"))
+            || self.options().any(|(word, _)| word == text)
+            || self.target["x-form"].as_str().is_some_and(|form| has_public_form(form, &text))
     }
 
     /// Returns values to try, of every type that the setting accepts. Some may be invalid, and one may be the default.

@@ -10,6 +10,13 @@ fn shared(values: &Value) -> Shared {
     share(&Target::default(), values).unwrap()
 }
 
+/// Makes a link for which the user has chosen all free texts.
+fn shared_with_texts(values: &Value) -> Shared {
+    let (_, texts) = Sharing::default().share(&Target::default(), values).unwrap();
+    let chosen: Vec<_> = texts.into_iter().map(|text| text.path).collect();
+    Sharing { chosen: &chosen, ..Sharing::default() }.share(&Target::default(), values).unwrap().0
+}
+
 fn values_of(link: &str) -> Value {
     Value::Object(open(link).unwrap().values)
 }
@@ -24,7 +31,7 @@ fn links_contain_no_defaults() {
     let groups = json!({ "podDisruptionBudget": null, "readers": { "replicas": 1, "podDisruptionBudget": {} } });
     let short = json!({ "podDisruptionBudget": null, "readers": { "replicas": 1 } });
     assert_eq!(values_of(&shared(&groups).link), short);
-    assert_eq!(values_of(&shared(&json!({ "replicsa": 5 })).link), json!({ "replicsa": 5 }));
+    assert_eq!(values_of(&shared_with_texts(&json!({ "replicsa": 5 })).link), json!({ "replicsa": 5 }));
 }
 
 #[test]
@@ -71,27 +78,41 @@ fn secrets_are_left_out() {
         ],
         "patches": [{ "kind": "Service", "json": [{ "op": "add", "path": "/metadata/annotations/token", "value": "hidden12" }] }],
     });
-    let shared = shared(&values);
+    let shared = shared_with_texts(&values);
     let opened = open(&shared.link).unwrap();
     let text = opened.text();
     assert!(!text.contains("hidden"), "{text}");
     assert_eq!(opened.omitted, shared.omitted);
-    let message = opened.finding(&opened.values.clone().into()).unwrap().message;
-    assert!(message.contains(": auth.probePassword") || message.contains("auth.users[0].password"), "{message}");
-    assert!(message.ends_with(" and 7 more"), "{message}");
-    assert_eq!((opened.finding(&values), State::default().finding(&json!({}))), (None, None));
+    let message = opened.finding(|_| false).unwrap().message;
+    assert!(message.contains(": auth.users[0].password, auth.probePassword, "), "{message}");
+    assert!(message.contains(", extraArgs (the whole list), "), "{message}");
+    assert_eq!((opened.finding(|_| true), State::default().finding(|_| false)), (None, None));
     (1..=6).for_each(|number| assert!(text.contains(&format!("shown{number}")), "{number}: {text}"));
     assert_eq!(shared.omitted.len(), 12, "{:?}", shared.omitted);
     assert!(shared.omitted.contains(&"/extraArgs/1".to_owned()));
 }
 
 #[test]
-fn free_text_stays_unless_it_is_recognized_as_a_secret() {
+fn free_text_is_left_out_unless_it_is_chosen() {
     let variables =
         [("SMTP_PASS", "a"), ("DSN", "host=a password=b"), ("URL", "https://a.example/?a=1&token=b"), ("A", "b")];
     let variables = variables.map(|(name, value)| json!({ "name": name, "value": value }));
-    let values = json!({ "extraEnv": variables, "initSql": { "text": "UPDATE t SET token=NULL" } });
-    assert_eq!(shared(&values).omitted, [0, 1, 2].map(|index| format!("/extraEnv/{index}/value")));
+    let values = json!({
+        "replicas": 5, "extraEnv": variables, "initSql": { "text": "UPDATE t SET token=NULL" }, "config": { "port": 1 },
+    });
+    let (shared, texts) = Sharing::default().share(&Target::default(), &values).unwrap();
+    assert_eq!(values_of(&shared.link), json!({ "replicas": 5 }));
+    assert_eq!(shared.omitted, ["/extraEnv", "/initSql", "/config"]);
+    assert_eq!((&texts[0].value[0], &texts[0].value[3]["value"]), (&json!({ "name": "SMTP_PASS" }), &json!("b")));
+    assert_eq!(shared_with_texts(&values).omitted, [0, 1, 2].map(|index| format!("/extraEnv/{index}/value")));
+}
+
+#[test]
+fn the_presets_fit_a_link() {
+    for (name, text) in crate::chart::presets().filter(|(name, _)| !["gitops", "openshift"].contains(name)) {
+        let omitted = shared(crate::values::file(name, text.as_bytes()).values()).omitted;
+        assert!(omitted.iter().all(|path| path.starts_with("/backup/scheduled/remote/")), "{name}: {omitted:?}");
+    }
 }
 
 #[test]
@@ -189,8 +210,8 @@ proptest! {
     ) {
         let labels: Map<_, _> = labels.into_iter().map(|(key, text)| (key, Value::from(text))).collect();
         let values = json!({ "replicas": replicas, "podAnnotations": labels });
-        prop_assume!(secrets::remove(&mut values.clone(), Reference::built_in()).is_empty());
-        let text = open(&shared(&values).link).unwrap().text();
+        prop_assume!(crate::privacy::secret_paths(&values).is_empty());
+        let text = open(&shared_with_texts(&values).link).unwrap().text();
         let merged = merge(&[Layer::File { name: "f", text: text.as_bytes() }]);
         prop_assert_eq!(merged.findings(), &[]);
         prop_assert_eq!(schema::read_if_valid(merged.values()), schema::read_if_valid(&values));
@@ -236,9 +257,9 @@ fn chart_with(values: &str, schema: &Value) -> Chart {
 }
 
 /// Returns the chart's own values in a link as JSON, which shows their order, and the omitted ones.
-fn linked(chart: &Chart, custom: &Value, chosen: Option<&[&str]>) -> (String, String) {
-    let chosen: Option<Vec<_>> = chosen.map(|all| all.iter().map(|path| format!("/custom/{path}")).collect());
-    let sharing = Sharing { chart: Some(chart), chosen: chosen.as_deref(), missing: &[] };
+fn linked(chart: &Chart, custom: &Value, chosen: &[&str]) -> (String, String) {
+    let chosen: Vec<_> = chosen.iter().map(|path| format!("/custom/{path}")).collect();
+    let sharing = Sharing { chart: Some(chart), chosen: &chosen, missing: &[] };
     let state = open(&sharing.share(&Target::default(), &json!({ "custom": custom })).unwrap().0.link).unwrap();
     (state.values["custom"].to_string(), state.omitted.join(" ").replace("/custom/", ""))
 }
@@ -250,17 +271,20 @@ fn a_link_has_the_chosen_texts_in_their_order_and_never_a_secret() {
     let custom = json!({
         "tag": "b", "user": "admin", "code": "pear", "url": "x://a:pear@b", "args": ["--password", "pear"],
         "vars": { "Z": "z", "P": "pear", "A": "a", "Q": "pear" },
-        "env": [{ "name": "TZ", "value": "UTC" }, { "name": "KEY", "value": "pear" }],
+        "env": [{ "name": "TZ", "value": "UTC" }, { "name": "API_KEY", "value": "pear" }],
     });
-    let chosen = ["tag", "code", "url", "args", "vars/Z", "vars/A", "env/0/name", "env/0/value", "env/1/name"];
+    let chosen = ["tag", "code", "url", "args", "vars/Z", "vars/A", "env"];
     let kept = json!({
-        "tag": "b", "code": null, "url": null, "args": null, "vars": { "Z": "z", "P": null, "A": "a" },
-        "env": [{ "name": "TZ", "value": "UTC" }, { "name": "KEY" }],
+        "tag": "b", "code": null, "url": null, "args": ["--password"], "vars": { "Z": "z", "P": null, "A": "a" },
+        "env": [{ "name": "TZ", "value": "UTC" }, { "name": "API_KEY" }],
     });
-    let omitted = "code url args vars/P vars/Q env/1/value";
-    assert_eq!(linked(&chart, &custom, Some(&chosen)), (kept.to_string(), omitted.to_owned()));
+    let omitted = "code url args/1 vars/P vars/Q env/1/value";
+    assert_eq!(linked(&chart, &custom, &chosen), (kept.to_string(), omitted.to_owned()));
     let omitted = "tag code url args vars/Z vars/P vars/A vars/Q env";
-    assert_eq!(linked(&chart, &custom, None), (r#"{"vars":{}}"#.to_owned(), omitted.to_owned()));
+    assert_eq!(
+        linked(&chart, &custom, &[]),
+        (r#"{"code":null,"url":null,"args":null,"vars":{}}"#.to_owned(), omitted.to_owned())
+    );
 }
 
 #[test]
@@ -273,9 +297,9 @@ fn without_a_choice_a_link_has_only_the_texts_that_the_schema_calls_public() {
         "tag": "b", "key": "-----BEGIN PRIVATE KEY-----", "hosts": ["a"], "rules": [{ "host": "a" }],
         "mixed": [{ "host": "a", "path": "/" }], "same": [{ "a": "b" }],
     });
-    let kept = json!({ "tag": "b", "hosts": ["a"], "rules": [{ "host": "a" }] });
+    let kept = json!({ "tag": "b", "key": null, "hosts": ["a"], "rules": [{ "host": "a" }] });
     let chart = chart_with("custom: { same: [{ a: b }] }", &schema);
-    assert_eq!(linked(&chart, &custom, None), (kept.to_string(), "key mixed".to_owned()));
+    assert_eq!(linked(&chart, &custom, &[]), (kept.to_string(), "key mixed".to_owned()));
 }
 
 #[test]

@@ -38,6 +38,8 @@ use crate::encoding::without_mark;
 pub use as_written::{copy_then, nest};
 use change::{Change, keys};
 use editor::Editor;
+#[cfg(feature = "package")]
+pub(crate) use editor::remove_all::{remove_all, remove_comments};
 pub use move_entry::move_then;
 pub(crate) use outline::{Outline, clear, keep};
 pub use refusal::Refusal;

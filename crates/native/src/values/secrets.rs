@@ -15,12 +15,7 @@ const SECRET_CONTENT: [&str; 4] = ["data", "stringData", "merge", "json"];
 
 /// Returns the JSON pointers of the secrets in values. The values needn't be valid.
 pub(crate) fn find(values: &Value, reference: &Reference) -> Vec<String> {
-    remove(&mut values.clone(), reference)
-}
-
-/// Removes the secrets from values, and returns their JSON pointers.
-pub(crate) fn remove(values: &mut Value, reference: &Reference) -> Vec<String> {
-    Search::Wide.remove(Some(reference.root()), values)
+    Search::Wide.remove(Some(reference.root()), &mut values.clone())
 }
 
 /// How much counts as a secret.

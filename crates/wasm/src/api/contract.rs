@@ -64,6 +64,8 @@ impl Types {
 
     fn add_value_calls(&mut self) {
         self.json::<charts::LoadRequest, charts::OwnChart>("load", "Loads a chart, so that releases can name it.");
+        let about = "Returns the defaults that differ between two versions of a chart.";
+        self.json::<charts::DefaultsRequest, Vec<rqchart::internal::chart::ChangedDefault>>("defaults", about);
         self.json::<String, Option<String>>("decode", "Returns the text of a file in base64. Null if it is no text.");
         self.json::<String, Vec<Value>>(
             "parse",
@@ -84,6 +86,8 @@ impl Types {
         self.json::<ShareRequest, rqchart::internal::link::Shared>("share", about);
         self.json::<ShareRequest, Offer>("offer", "Returns a link, and the texts that the user can choose for it.");
         self.json::<TrialRequest, Trial>("trial", "Renders values that the page only tries.");
+        let about = "Returns a text without its passwords. Null if it has syntax errors.";
+        self.json::<Input, Option<rqchart::internal::Concealed>>("conceal", about);
         self.json::<OpenRequest, Opened>("open", "Reads a link.");
         self.json::<Input, Value>("simulator", "Returns the simulator for a cluster. Null if the values are invalid.");
         self.json::<Input, manifests::Manifests>("manifests", "Returns the manifests as files to download.");

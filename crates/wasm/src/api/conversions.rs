@@ -1,8 +1,8 @@
 //! Imported text: which chart its values are for, and the conversion of those of the official Helm chart.
 
-use rqchart::internal::import::helm::{self, PodPasswords};
+use rqchart::internal::import::helm::{self, Imported, Options, PodPasswords};
 use rqchart::internal::{input, objects};
-use rqchart::values::{self, Merged};
+use rqchart::values;
 use rqchart_core::diagnostic::{Code, Finding};
 use rqchart_core::internal::CHART_KEY;
 use rqchart_core::internal::plan::HasKind as _;
@@ -19,13 +19,16 @@ const WRAPPERS: [&str; 3] = ["HelmRelease", "Application", "HelmChart"];
 
 /// Text that the user imports.
 #[derive(Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub(super) struct ConvertRequest {
     text: String,
     /// The name of the new release.
     release: String,
     /// Random passwords for the users of the pods.
     passwords: [String; 3],
+    /// Whether the database keeps the image of its chart. The notes then list `image` as not carried over.
+    #[serde(default)]
+    keeps_image: bool,
 }
 
 /// What an imported text contains.
@@ -63,11 +66,14 @@ pub(super) struct Converted {
 }
 
 pub(super) fn convert(request: &ConvertRequest) -> Result<Conversion, String> {
-    let ConvertRequest { text, release, passwords } = request;
-    let objects = objects::parse_text(FILE, text).unwrap_or_default();
+    let ConvertRequest { text, release, passwords, keeps_image } = request;
+    let objects = objects::parse_text(FILE, text);
+    // kubectl prints an empty list if it finds nothing.
+    let has_objects = objects.as_ref().is_ok_and(|objects| !objects.is_empty() || objects::is_manifests(text));
+    let objects = objects.unwrap_or_default();
     let has_kind = |kinds: &[&str]| objects.iter().any(|object| kinds.contains(&object.known_kind()));
     let is_wrapped = has_kind(&WRAPPERS) && !has_kind(&["StatefulSet", "Deployment"]);
-    if !objects.is_empty() && !is_wrapped {
+    if has_objects && !is_wrapped {
         return Ok(Conversion::Objects);
     }
     let merged = values::file(FILE, text.as_bytes());
@@ -78,37 +84,43 @@ pub(super) fn convert(request: &ConvertRequest) -> Result<Conversion, String> {
         return Ok(Conversion::Values { values: merged.values().clone(), converted: None });
     }
     let [probe, member, backup] = pod_passwords(passwords)?;
-    let converted = convert_official(&merged, release, &PodPasswords { probe, member, backup });
+    let imported = helm::convert_with(&merged, Options { release: Some(release), keeps_image: *keeps_image });
+    let converted = |imported| converted(&imported, release, &PodPasswords { probe, member, backup });
     let values = merged.values();
-    let is_official = is_wrapped || fits_official_better(values, converted.as_ref().err().map(Vec::as_slice));
-    Ok(match converted {
-        Ok(converted) if is_official => Conversion::Official { converted },
+    let is_official = is_wrapped || fits_official_better(values, imported.as_ref().map_err(Vec::as_slice));
+    Ok(match imported {
+        Ok(imported) if is_official => Conversion::Official { converted: converted(imported) },
         Err(findings) if is_official => Conversion::Invalid {
             errors: findings.into_iter().filter(Finding::is_error).map(PageFinding::from).collect(),
         },
-        converted => Conversion::Values { values: values.clone(), converted: converted.ok() },
+        imported => Conversion::Values {
+            values: values.clone(),
+            converted: imported.ok().filter(|imported| imported.ignored_keys() == 0).map(converted),
+        },
     })
 }
 
-fn convert_official(merged: &Merged<'_>, release: &str, pods: &PodPasswords) -> Result<Converted, Vec<Finding>> {
-    let imported = helm::convert(merged, Some(release))?;
+fn converted(imported: &Imported<'_>, release: &str, pods: &PodPasswords) -> Converted {
     let text = imported.values(&format!("rqchart import helm OLD-VALUES.yaml -r {release}"));
     let secrets = imported.secrets(pods);
     let secret_names = objects::parse_text(FILE, &secrets).unwrap_or_default().into_iter().map(|it| it.name).collect();
     let namespace = imported.namespace().map(str::to_owned);
     let values = values::file(FILE, text.as_bytes()).values().clone();
-    Ok(Converted { text, values, namespace, secrets, secret_names })
+    Converted { text, values, namespace, secrets, secret_names }
 }
 
-/// Whether values are meant for the official chart. `official_errors` are its findings, if it refuses them.
-fn fits_official_better(values: &Value, official_errors: Option<&[Finding]>) -> bool {
+/// Whether values are meant for the official chart. `official` is their conversion, or its findings.
+fn fits_official_better(values: &Value, official: Result<&Imported<'_>, &[Finding]>) -> bool {
     let mut own_errors: Vec<Finding> = schema::read(values).err().into_iter().flatten().collect();
     // The conversion takes `rqlite` for the key of an umbrella chart, and reads nothing else.
     if values["rqlite"].is_object() {
         own_errors.retain(|error| error.path.starts_with("/rqlite/"));
     }
     let unknown_keys = |errors: &[Finding]| errors.iter().filter(|error| error.code == Code::UnknownKey).count();
-    official_errors.map_or(!own_errors.is_empty(), |errors| unknown_keys(errors) < unknown_keys(&own_errors))
+    match official.map(Imported::ignored_keys) {
+        Ok(0) => !own_errors.is_empty(),
+        count => count.unwrap_or_else(unknown_keys) < unknown_keys(&own_errors),
+    }
 }
 
 #[cfg(test)]
@@ -134,7 +146,10 @@ mod tests {
             ("replicaCount: 3", "official"),
             ("rqlite: { replicaCount: 3 }", "official"),
             ("ingress: { enabled: false }", "official"),
-            ("replicaCount: 3\npersistence: { size: 1Gi, sise: 2Gi }", "invalid"),
+            ("replicaCount: 3\npersistence: { size: 1Gi, sise: 2Gi }", "official"),
+            ("replicaCount: many\npersistence: { size: 1Gi, sise: 2Gi }", "invalid"),
+            ("apiVersion: v1\nitems: []\nkind: List\nmetadata:\n  resourceVersion: \"\"\n", "objects"),
+            (r#"{"apiVersion": "v1", "items": [], "kind": "List", "metadata": {"resourceVersion": ""}}"#, "objects"),
             ("replicas: 3", "values"),
             ("replcas: 3", "values"),
             ("chart: ../shop\ningress: { enabled: false }", "values"),

@@ -1,13 +1,14 @@
-//! Links that contain a release, its values and a scenario.
+//! Values that leave the page: in a link with their release and a scenario, or into the browser's storage.
 
-use rqchart::internal::link::{self, OwnText, Shared, Sharing, State};
+use rqchart::internal::link::{self, FreeText, Shared, Sharing, State};
+use rqchart::internal::{self, Concealed};
 use rqchart_core::diagnostic::Finding;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::changes::values;
-use super::request::ReleaseTarget;
+use super::request::{Input, ReleaseTarget};
 
 /// A release and its values, for a link.
 #[derive(Deserialize, JsonSchema)]
@@ -19,9 +20,9 @@ pub(super) struct ShareRequest {
     /// Whether the release runs already.
     #[serde(default)]
     running: bool,
-    /// The texts among the chart's own values that the link has, as JSON pointers. Absent: those with `"writeOnly": false`.
+    /// The free texts that the user has chosen for the link, as JSON pointers.
     #[serde(default)]
-    chosen: Option<Vec<String>>,
+    chosen: Vec<String>,
     /// The values that an earlier link has left out, and that nobody has entered since.
     #[serde(default)]
     missing: Vec<String>,
@@ -31,7 +32,7 @@ pub(super) struct ShareRequest {
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Offer {
     pub(super) shared: Shared,
-    texts: Vec<OwnText>,
+    texts: Vec<FreeText>,
 }
 
 /// A link to open.
@@ -50,7 +51,7 @@ pub(super) struct Opened {
     text: String,
     /// The same as JSON.
     values: Value,
-    /// The secrets that the link leaves out, as JSON pointers.
+    /// The values that the link leaves out, as JSON pointers.
     omitted: Vec<String>,
     /// Whether the release runs already.
     running: bool,
@@ -60,13 +61,18 @@ pub(super) fn offer(request: &ShareRequest) -> Result<Offer, String> {
     let ShareRequest { release, text, running, chosen, missing } = request;
     let values = values(text).ok_or("the values cannot be read")?;
     let renderer = release.renderer()?;
-    let sharing =
-        Sharing { chart: release.chart.as_ref().map(|_| renderer.chart()), chosen: chosen.as_deref(), missing };
+    let sharing = Sharing { chart: release.chart.as_ref().map(|_| renderer.chart()), chosen, missing };
     let (mut shared, texts) = sharing.share(&release.clone().into(), &values).map_err(|finding| finding.message)?;
     if *running {
         shared.link = link::mark_running(&shared.link);
     }
     Ok(Offer { shared, texts })
+}
+
+pub(super) fn conceal(Input { release, text }: &Input) -> Option<Concealed> {
+    // Without its chart, only the names and the contents of values show which are secrets.
+    let renderer = release.chart.as_ref().and_then(|_| release.renderer().ok());
+    internal::conceal(text, renderer.as_ref().map(|renderer| renderer.chart()))
 }
 
 pub(super) fn open(request: &OpenRequest) -> Result<Opened, String> {

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use rqchart::Target;
-use rqchart::internal::link;
+use rqchart::internal::secret_paths;
 use rqchart_core::internal::schema::Reference;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -22,14 +21,14 @@ pub(super) struct ChangedSetting {
     to: Option<String>,
 }
 
-/// Returns the changed settings. `None` if a text can't be read, or is too large.
+/// Returns the changed settings. `None` if a text can't be read.
 pub(super) fn changed_settings(request: &DiffRequest) -> Option<Vec<ChangedSetting>> {
     let (old, new) = (all_values(&request.release, &request.from)?, all_values(&request.release, &request.to)?);
     let version = Value::from(&*request.release.renderer().ok()?.chart().info().app_version);
     let (mut paths, mut secrets) = (BTreeSet::new(), Vec::new());
     for side in [&old, &new] {
         add_leaves(side, "", &mut paths);
-        secrets.extend(link::unpacked(&Target::default(), side).ok()?.omitted);
+        secrets.extend(secret_paths(side));
     }
     let changed = paths.into_iter().filter_map(|setting| {
         let [from, to] = [&old, &new].map(|side| {

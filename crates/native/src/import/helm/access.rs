@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::internal::opt_outs;
+use rqchart_core::internal::{POD_USERS, opt_outs};
 use serde_json::{Value, json};
 
 use super::draft::{Content, Draft};
@@ -28,6 +28,29 @@ pub(super) fn users(draft: &mut Draft<'_>) {
     let name = draft.secret_name("users");
     draft.set("auth.existingSecret", "config.users", name.as_str().into());
     draft.add_secret(name, "your users, and new passwords for those of the pods", users);
+}
+
+/// Returns users with passwords that `auth.users` accepts, so that the schema can check the rest.
+///
+/// That setting allows only ASCII without a colon. rqlited's file of users, which the Secret has, allows any text.
+pub(super) fn with_plain_passwords(auth: &Value) -> Value {
+    let mut auth = auth.clone();
+    for user in auth["users"].as_array_mut().into_iter().flatten() {
+        if user["password"].as_str().is_some_and(|password| !password.is_empty()) {
+            user["password"] = "password".into();
+        }
+    }
+    auth
+}
+
+/// Writes the users' own passwords into a Secret that was made from [`with_plain_passwords`].
+pub(super) fn restore_passwords(secret: &mut Value, auth: &Value) {
+    let file = &mut secret["stringData"]["users.json"];
+    let mut entries: Vec<Value> = serde_json::from_str(file.as_str().unwrap_or_default()).unwrap_or_default();
+    for (entry, user) in entries.iter_mut().skip(POD_USERS.len()).zip(items(&auth["users"])) {
+        entry["password"] = user["password"].clone();
+    }
+    *file = Value::from(entries).to_string().into();
 }
 
 pub(super) fn client_tls(draft: &mut Draft<'_>) {

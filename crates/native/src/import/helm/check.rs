@@ -1,17 +1,30 @@
 //! Finds mistakes in values of the official chart: unknown keys, wrong types, and templates.
 
-use rqchart_core::internal::diagnostic::{Code, Finding, closest, dotted, pointer};
+use rqchart_core::internal::diagnostic::{Code, Finding, Severity, closest, dotted, pointer};
 use serde_json::Value;
 
 use super::keys::{self, KEYS, Key, Rule};
+use crate::import::loss::{Harm, Loss};
 
 /// Keys that charts of any kind may get. `helm get values` writes the second as a headline.
 const IGNORED: [&str; 2] = ["global", "USER-SUPPLIED VALUES"];
+const REMOVE: &str = "remove it; its values.yaml lists all keys";
 
+/// Returns the mistakes. An unknown key is only a warning, because the official chart ignores it.
 pub(super) fn check(values: &Value) -> Vec<Finding> {
     let mut findings = Vec::new();
     check_group(values, "", "", &mut findings);
+    // Values without any known key are for another chart.
+    if !values.as_object().is_some_and(|map| map.keys().any(|key| keys::has_key(key))) {
+        findings.iter_mut().for_each(|finding| finding.severity = Severity::Error);
+    }
     findings
+}
+
+/// Lists an unknown key without its value, which may be a password.
+pub(super) fn ignored_key(finding: &Finding) -> Loss {
+    let similar = finding.hint.as_ref().filter(|hint| *hint != REMOVE).map_or_default(|hint| format!("; {hint}"));
+    Loss::new(Harm::Little, finding.dotted_path(), format!("the official chart ignores this key{similar}"))
 }
 
 /// Checks the keys below a path. `group` is the path in the table, where keys in `readonly` are at the top level.
@@ -45,7 +58,7 @@ fn find(place: &str, known: &str) -> Option<&'static Key> {
 
 fn unknown_key(place: &str, name: &str, group: &str) -> Finding {
     let message = format!("the official chart has no key {name:?} here");
-    let finding = Finding::error(Code::UnknownKey, place, message);
+    let finding = Finding::warning(Code::UnknownKey, place, message);
     let below = |key: &'static Key| match group {
         "" => Some(key.path),
         _ => key.path.strip_prefix(group)?.strip_prefix('.'),
@@ -53,7 +66,7 @@ fn unknown_key(place: &str, name: &str, group: &str) -> Finding {
     let names = KEYS.iter().filter_map(below).map(|rest| rest.split('.').next().unwrap_or(rest));
     match closest(name, names) {
         Some(similar) => finding.with_hint(format!("did you mean {similar:?}?")),
-        None => finding.with_hint("remove it; its values.yaml lists all keys"),
+        None => finding.with_hint(REMOVE),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::internal::diagnostic::dotted;
+use rqchart_core::internal::diagnostic::{dotted, is_within};
 use rqchart_core::internal::schema::Reference;
 use serde_json::{Map, Value, json};
 
@@ -36,6 +36,8 @@ pub(super) struct Draft<'a> {
     /// What to do before the install.
     pub(super) notes: Vec<String>,
     pub(super) losses: Vec<Loss>,
+    /// How many of the losses are keys that the official chart doesn't have.
+    pub(super) ignored_keys: usize,
     pub(super) secrets: Vec<Secret>,
 }
 
@@ -72,6 +74,7 @@ impl<'a> Draft<'a> {
             read: Vec::new(),
             notes: Vec::new(),
             losses: Vec::new(),
+            ignored_keys: 0,
             secrets: Vec::new(),
         }
     }
@@ -87,7 +90,7 @@ impl<'a> Draft<'a> {
 
     /// Returns the value of a key, and notes that it was read. Without one, it is the official chart's default.
     pub(super) fn get(&mut self, path: &str) -> Value {
-        self.read.push(self.old_pointer(path));
+        self.mark_read(path);
         self.user_value(path).or_else(|| self.defaults.get(path)).cloned().unwrap_or_default()
     }
 
@@ -100,8 +103,13 @@ impl<'a> Draft<'a> {
         self.user_value(path).is_some_and(|value| !value.is_null() && Some(value) != self.defaults.get(path))
     }
 
+    pub(super) fn mark_read(&mut self, path: &str) {
+        self.read.push(self.old_pointer(path));
+    }
+
     pub(super) fn was_read(&self, path: &str) -> bool {
-        self.read.contains(&self.old_pointer(path))
+        let path = self.old_pointer(path);
+        self.read.iter().any(|read| is_within(&path, read))
     }
 
     pub(super) fn is_enabled(&mut self, path: &str) -> bool {

@@ -147,6 +147,12 @@ pub(super) fn find(path: &str) -> Option<&'static Key> {
     KEYS.iter().find(|key| key.path == path)
 }
 
+/// Returns whether the official chart has a key such as `persistence` or `rqlite.replicaCount`.
+pub fn has_key(path: &str) -> bool {
+    let path = path.strip_prefix("rqlite.").unwrap_or(path);
+    KEYS.iter().any(|key| key.path.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('.')))
+}
+
 pub(super) fn defaults() -> &'static Defaults {
     static DEFAULTS: OnceLock<Defaults> = OnceLock::new();
     let parse = |key: &Key| (key.path, serde_json::from_str(key.default).expect("a test reads all defaults"));
@@ -165,7 +171,10 @@ pub(super) fn convert(draft: &mut Draft<'_>, is_included: impl Fn(&Key) -> bool)
         let is_changed = draft.is_changed(key.path);
         match key.rule {
             Rule::Always(convert) => convert(draft),
-            Rule::With(convert) if is_changed => convert(draft),
+            Rule::With(convert) if is_changed => {
+                draft.mark_read(key.path);
+                convert(draft);
+            }
             Rule::Same if is_changed => draft.copy(key.path),
             Rule::LeftOut(harm, reason) if is_changed => draft.leave_out(harm, key.path, reason),
             _ => {}

@@ -223,6 +223,49 @@ fn all_mistakes_are_found_in_the_old_values() {
     }
 }
 
+#[test]
+fn a_key_that_was_carried_over_is_no_loss() {
+    let all = converted(include_str!("everything.yaml"));
+    for key in KEYS.iter().filter(|key| matches!(key.rule, Rule::With(_))) {
+        assert!(!all.contains(&format!("#   {} = true: it belongs to", key.path)), "{all}");
+    }
+}
+
+#[test]
+fn keys_that_the_official_chart_ignores_are_listed_without_their_values() {
+    let text = converted("replicaCount: 3\npersistence: {sise: 5Gi}\nconfig: {login: hunter2}");
+    assert!(
+        text.contains("#   persistence.sise: the official chart ignores this key; did you mean \"size\"?\n"),
+        "{text}"
+    );
+    assert!(
+        text.contains("#   config.login: the official chart ignores this key\n") && !text.contains("hunter2"),
+        "{text}"
+    );
+    assert_eq!(read(&text)["replicas"], 3);
+    for other in ["domain: a", "replicas: 3\nstorage: {}\npodLabels: {}"] {
+        assert!(convert(&values::file("old.yaml", other.as_bytes()), None).is_err(), "{other}");
+    }
+}
+
+#[test]
+fn each_password_that_rqlite_accepts_is_carried_over() {
+    let old = "config: {users: [{username: '*', perms: [status]}, {username: a, password: 'a:b'}, {username: b, password: schön}]}";
+    let merged = values::file("old.yaml", old.as_bytes());
+    let secret = read(&convert(&merged, None).unwrap().secrets(&passwords(["x", "y", "z"])));
+    let users: Vec<Value> = serde_json::from_str(secret["stringData"]["users.json"].as_str().unwrap()).unwrap();
+    let passwords: Vec<_> = users.iter().map(|user| user["password"].as_str().unwrap()).collect();
+    assert_eq!(passwords, ["x", "y", "z", "a:b", "schön", ""]);
+}
+
+#[test]
+fn a_chart_can_keep_its_image() {
+    let merged = values::file("old.yaml", b"image: {repository: ghcr.io/acme/shop, tag: 1.0.0, pullPolicy: Always}");
+    let imported = convert_with(&merged, Options { release: None, keeps_image: true }).unwrap();
+    assert_eq!(read(&imported.values("COMMAND")), official_defaults());
+    assert!(matches!(&imported.differences()[..], [loss] if loss.starts_with("image = ")), "{imported:?}");
+}
+
 fn passwords(texts: [&str; 3]) -> PodPasswords {
     let [probe, member, backup] = texts.map(|text| rqchart_core::settings::Password::new(text).unwrap());
     PodPasswords { probe, member, backup }

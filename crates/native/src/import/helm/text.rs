@@ -6,6 +6,7 @@ use rqchart_core::settings::Password;
 use rqchart_yaml::writer;
 use serde_json::{Value, json};
 
+use super::access;
 use super::draft::{Content, Draft, Secret};
 use crate::import::{comment, comment_list, loss};
 use crate::users;
@@ -70,6 +71,11 @@ impl Imported<'_> {
         loss::lines(&self.0.losses)
     }
 
+    /// Returns how many keys of the old values the official chart doesn't have.
+    pub fn ignored_keys(&self) -> usize {
+        self.0.ignored_keys
+    }
+
     /// Returns the namespace of the old release, if the file names it.
     pub fn namespace(&self) -> Option<&str> {
         self.0.namespace.as_deref()
@@ -86,14 +92,17 @@ fn manifest(secret: &Secret, passwords: &PodPasswords) -> Value {
         Content::Texts(texts) => {
             json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": secret.name }, "stringData": texts })
         }
-        Content::Users(auth) => {
-            let values = schema::read(&json!({ "auth": auth })).expect("convert has checked the users");
+        Content::Users(old) => {
+            let plain = json!({ "auth": access::with_plain_passwords(old) });
+            let values = schema::read(&plain).expect("convert has checked the users");
             let PodPasswords { probe, member, backup } = passwords.clone();
             let mut auth = values.auth;
             auth.probe_password = Some(probe);
             auth.member_password = Some(member);
             auth.backup_password = Some(backup);
-            users::secret(&secret.name, None, &auth)
+            let mut manifest = users::secret(&secret.name, None, &auth);
+            access::restore_passwords(&mut manifest, old);
+            manifest
         }
     }
 }

@@ -4,6 +4,8 @@
 //! the same line as a removed entry. The examples below show a text before and after, with ⏎ for a line break.
 
 mod remove;
+#[cfg(feature = "package")]
+pub(super) mod remove_all;
 mod written;
 
 use std::ops::Range;

@@ -44,7 +44,7 @@ impl Editor<'_> {
     }
 
     /// Removes an entry that has its own lines: `a: 1⏎b: 2` → `b: 2`.
-    fn remove_lines(&mut self, collection: &Collection, index: usize) {
+    pub(super) fn remove_lines(&mut self, collection: &Collection, index: usize) {
         let (tree, entry) = (self.tree, &collection.entries[index]);
         let end = tree.line(entry.value.end).end;
         if tree.is_first_in_line(entry.start) {
