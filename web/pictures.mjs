@@ -15,6 +15,7 @@ const PICTURES = {
   page: async (page) => {
     await page.getByLabel("Size of the database").fill("300");
     await page.getByRole("radio", { name: "Production" }).check();
+    await page.getByRole("radio", { name: "To S3" }).check();
     await page.getByLabel("Bucket", { exact: true }).fill("company-backups");
     await page.locator("#settings-panel").evaluate((panel) => panel.scrollTo(0, 0));
   },

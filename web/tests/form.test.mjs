@@ -135,7 +135,7 @@ describe("the form", () => {
   });
 
   test("doesn't show an edit that is refused", async (page) => {
-    await importValues(page, "replicas: [\n");
+    await importValues(page, "formation: &kind ordered\npodLabels: { kind: *kind }\n");
     await searchField(page).fill("formation");
     await page.getByRole("radio", { name: "parallel" }).click();
     await page.locator(".form .banner.error").waitFor();
@@ -168,7 +168,7 @@ describe("the form", () => {
     await version.fill("");
     await importValues(page, "replicas: [\n");
     assert.equal(await name.getAttribute("aria-invalid"), null);
-    await page.getByText("values.yaml has a syntax error.").waitFor();
+    await page.getByText("values.yaml has a syntax error").waitFor();
   });
 });
 

@@ -96,7 +96,7 @@ test("only Production promises to survive a node, and Try it takes it back", asy
   await expectCount(promise, 0);
   await choose(page, "Production");
   await promise.waitFor();
-  await expectText(page.locator(".strip"), /Password.*TLS between pods.*Backups to S3/);
+  await expectText(page.locator(".strip"), /Password.*TLS between pods.*Backups/);
   await choose(page, "Try it");
   await expectValues(page, "formation: parallel\n");
   await importValues(page, "replicas: 3\n", { isNew: false });
@@ -106,6 +106,7 @@ test("only Production promises to survive a node, and Try it takes it back", asy
 
 test("Download leads to a sample, and then names the Secrets", async (page) => {
   await choose(page, "Production");
+  await choose(page, "To S3");
   await expectText(readiness(page), /^Not ready to apply$/);
   await page.getByRole("button", { name: "Download", exact: true }).click();
   await expectFocus(page.getByLabel("Bucket", { exact: true }));

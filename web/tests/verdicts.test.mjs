@@ -266,6 +266,7 @@ test("a number with a secret name is in a link only if the user ticks it", async
 
 test("typing replaces a sample, and production has no warning", async (page) => {
   await page.getByRole("radio", { name: "Production" }).check();
+  await page.getByRole("radio", { name: "To S3" }).check();
   await press(page, "Replace the sample: Bucket");
   await expectFocus(page.getByLabel("Bucket", { exact: true }));
   await page.keyboard.type("acme");

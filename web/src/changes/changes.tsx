@@ -1,5 +1,6 @@
 // The tab Changes: how the draft differs from other values or manifests, and what applying it does to a running cluster.
 import { signal } from "@preact/signals";
+import { useLayoutEffect } from "preact/hooks";
 import { ask } from "../engine/client.ts";
 import type { Difference, DocumentDifference, Line, SettingEffect } from "../engine/types.ts";
 import { titleOf } from "../form/schema.ts";
@@ -15,11 +16,12 @@ import { showSetting } from "../state/views.ts";
 import { ApplyCommand } from "../steps/cli-command.tsx";
 import { useGuide, ValuesButton } from "../steps/prerequisites.tsx";
 import { TEXT } from "../text.ts";
+import { notes } from "../text/notes.ts";
 import { useAnswer } from "../ui/use-answer.ts";
 import { ClusterChange } from "./change.tsx";
 import { isOtherChart, OtherChartNote } from "./other-chart.tsx";
 import { CopyPlan, PlanSteps, PlanView } from "./plan.tsx";
-import { RunningCluster } from "./running.tsx";
+import { PastedNotes, RunningCluster } from "./running.tsx";
 import "../ui/lines.css";
 
 /** Values to compare with. */
@@ -45,6 +47,8 @@ function listSources(): Source[] {
 
 export function Changes() {
   const isRunning = comparesWithCluster.value;
+  // After a paste, the plan appears above the field that took it.
+  useLayoutEffect(() => [window, document.getElementById("result-panel")].forEach((scroller) => scroller?.scrollTo(0, 0)), [hasPastedManifests.value]);
   return (
     <div class="changes">
       <fieldset class="labelled-select">
@@ -72,12 +76,11 @@ export function Changes() {
 
 const Change = () => <ClusterChange guide={useGuide().guide} />;
 
-/** The notes about pasted objects come before their plan. Without objects, the change comes first. */
 const ChangesOfCluster = () => (
   <>
-    {!hasPastedManifests.value && verdict.value !== null && <Change />}
+    {hasPastedManifests.value && <PastedNotes />}
+    {(hasPastedManifests.value || verdict.value !== null) && <Change />}
     <RunningCluster />
-    {hasPastedManifests.value && <Change />}
   </>
 );
 
@@ -124,9 +127,9 @@ function ComparisonInChart({ source }: { source: Source }) {
   const compare = async ({ release, text }: Draft): Promise<Difference | null> => ask("diff", { release, from: source.text, to: text });
   // Null if the values to compare with have errors.
   const { answer: difference, failure, isOutdated } = useAnswer(compare, source.text);
+  if (difference === null) return <p class="empty">{notes.nothingToCompare}</p>;
   return (
     <>
-      {difference === null && <p class="banner warning">{TEXT.changes.sourceHasErrors}</p>}
       {difference === undefined && <p class="empty">{failure ?? TEXT.changes.working}</p>}
       <Plan source={source} effects={difference?.effects ?? []} />
       <div aria-busy={isOutdated}>{difference && <Files documents={difference.documents} />}</div>

@@ -17,11 +17,12 @@ async function commandFor(now: Draft): Promise<string> {
 
 export function RunningCluster() {
   const { answer: command = "" } = useAnswer(commandFor);
-  const [pasted, derived] = [pastedManifests.value, offered.value];
+  const pasted = pastedManifests.value;
   const isMove = move.value !== null;
   return (
     <section class="running">
       {needsPastedManifests.value && <h2>{TEXT.running.compare}</h2>}
+      {pasted !== "" && <h2>{TEXT.running.again}</h2>}
       <p>{isMove ? TEXT.running.runForOld : TEXT.running.run}</p>
       <Snippet label={TEXT.running.run} text={isMove ? `helm get manifest OLD-RELEASE --namespace ${release.value.namespace}` : command} />
       <label class="stack">
@@ -37,6 +38,15 @@ export function RunningCluster() {
           }}
         />
       </label>
+    </section>
+  );
+}
+
+/** The warnings about the pasted objects, which come before their plan. */
+export function PastedNotes() {
+  const [pasted, derived, isMove] = [pastedManifests.value, offered.value, move.value !== null];
+  return (
+    <section class="running">
       {pasted !== "" && unseen.value !== null && <p class="banner warning">{unseen.value} {TEXT.running.useCommand}</p>}
       {pasted !== "" && draft.value.text.trim() === "" && <p class="banner warning">{TEXT.running.noValues}</p>}
       {derived !== null && (derived.own || !isMove) && (

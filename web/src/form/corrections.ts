@@ -12,7 +12,7 @@ function isFree(values: Json, path: string): boolean {
 export function correcting(values: Json, path: string, correction: Correction): Edit[] {
   if ("value" in correction) return [{ path, value: correction.value }];
   const value = valueAt(values, path);
-  if ("move" in correction) return isFree(values, correction.move) ? [{ path: correction.move, value }, { path, value: undefined }] : [];
+  if ("move" in correction) return isFree(values, correction.move) ? [{ path: correction.move, value, source: { path } }, { path, value: undefined }] : [];
   const renamed = parentOf(path) + pointer([correction.key]);
   return valueAt(values, renamed) === undefined ? [{ path: renamed, value, from: keysOf(path).at(-1) }] : [];
 }

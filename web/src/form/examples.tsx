@@ -12,7 +12,7 @@ import { TEXT } from "../text.ts";
 import { titleOf } from "./schema.ts";
 import "./examples.css";
 
-const examples = computed<readonly Example[]>(() => {
+const examples = computed<readonly Omit<Example, "values">[]>(() => {
   const previous = replacedDraft.value;
   return [
     { name: TEXT.examples.defaults, about: TEXT.examples.defaultsAbout, text: "" },
@@ -37,7 +37,7 @@ export function Examples() {
   );
 }
 
-function ExampleItem({ example }: { example: Example }) {
+function ExampleItem({ example }: { example: Omit<Example, "values"> }) {
   const title = titleOf(example.name);
   const use = (): void => {
     replaceDraft({ text: example.text });

@@ -54,10 +54,9 @@ function initialValue(type: ValueType): Json {
       return {};
     case "boolean":
       return false;
-    case "integer":
-      return 0;
     // The user must choose an option: the first one could be the most dangerous, as with permissions.
     case "enum":
+    case "integer":
     case "text":
       return "";
   }

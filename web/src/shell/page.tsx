@@ -7,6 +7,7 @@ import { Diagram } from "../diagram/diagram.tsx";
 import { Values } from "../editor/editor.tsx";
 import { answerTime, crash, engineState, hasNoEngine } from "../engine/status.ts";
 import { Form } from "../form/form.tsx";
+import { UnreadableNote } from "../form/unreadable-note.tsx";
 import { Install } from "../install/install.tsx";
 import { Manifests } from "../manifests/manifests.tsx";
 import { updatePage } from "../offline/register.ts";
@@ -21,7 +22,7 @@ import { chart } from "../state/chart.ts";
 import { areChartsLoaded } from "../state/charts.ts";
 import { isStored, startsEmpty } from "../state/draft.ts";
 import { notice } from "../state/notice.ts";
-import { checkedDraft, errors, failure, hasEarlierResult, isOutdated } from "../state/results.ts";
+import { checkedDraft, errors, failure, hasEarlierResult, isOutdated, isUnreadable } from "../state/results.ts";
 import { isUnfinished } from "../state/unfinished.ts";
 import { dialog, isWide, RESULT_TABS, type ResultTab, resultTab, SETTINGS_TABS, settingsTab, showResult, showSettings, visibleHalf } from "../state/views.ts";
 import { TEXT } from "../text.ts";
@@ -112,6 +113,7 @@ const areValuesKnown = computed(() => checkedDraft.value !== null || failure.val
 function FormWhenReady({ isShort }: { isShort: boolean }) {
   // The fields keep their settings, so another chart needs new ones.
   const key = useMemo(Math.random, [chart.value]);
+  if (isUnreadable.value) return <UnreadableNote />;
   if (about.value !== null && areChartsLoaded.value && areValuesKnown.value) return isShort ? <Start key={key} /> : <Form key={key} />;
   return <p class="empty">{hasAboutFailed.value ? TEXT.form.failed : TEXT.engine[engineState.value]}</p>;
 }

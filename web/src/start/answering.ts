@@ -50,7 +50,7 @@ function withRemoved(question: Question): Json {
 function answered(question: Question, answer: Answer, whole: Json): Json {
   const earlier = recall(answer)?.values;
   if (answer === existingAnswer(question)) return applied(allValues.peek(), restoringQuestion(question, earlier ?? existingValues.peek()));
-  const start = earlier === undefined ? whole : applied(whole, copying(earlier, answer.ownPaths ?? []));
+  const start = earlier === undefined ? whole : applied(whole, copying(earlier, answer.ownPaths?.() ?? []));
   return applied(start, answer.changes(start, release.peek()));
 }
 
@@ -62,7 +62,7 @@ export function give(question: Question, answer: Answer): void {
   remember(question, whole, removals.map(({ path }) => path));
   answer.onGiven?.();
   const undoStep = editTogether(difference(before, after).map(overChart));
-  for (const path of [question.paths[0], ...(answer.ownPaths ?? [])]) followSetting(path, undoStep);
+  for (const path of [question.paths[0], ...(answer.ownPaths?.() ?? [])]) followSetting(path, undoStep);
 }
 
 /** Returns what the release gets from the settings of a question, unless its answer says that. */

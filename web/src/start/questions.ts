@@ -2,17 +2,19 @@
 //
 // An answer is given only if all that its text says is true. The engine says which settings turn a feature on.
 import type { Json, ReleaseTarget } from "../engine/types.ts";
+import { about } from "../state/about.ts";
 import { isForLaptop } from "../state/access.ts";
 import { isNewCluster } from "../state/data.ts";
 import { has, isFilled, signsOf } from "../state/features.ts";
-import { parentOf, valueAt } from "../state/json.ts";
+import { isWithin, leafValues, parentOf, valueAt } from "../state/json.ts";
 import { databaseEntrances } from "../state/lint.ts";
 import { SAMPLE_ACCOUNT, SAMPLE_ADDRESSES, SAMPLE_BUCKET, SAMPLE_HOST, SAMPLE_SERVER } from "../state/samples.ts";
+import { usesManifests } from "../state/tool.ts";
 import { hasOpenEntrance } from "../state/unfinished.ts";
 import { TEXT } from "../text.ts";
-import { type Change, provide, remove } from "./changes.ts";
+import { applied, type Change, provide, remove } from "./changes.ts";
 import { mayExist, NAMED } from "./names.ts";
-import { ENCRYPTION, NODE_TLS, protectExporter } from "./switches.ts";
+import { ENCRYPTION, protectExporter } from "./switches.ts";
 import type { Answer, Question } from "./types.ts";
 
 const { purpose, size: sizeText, users, backup, clients } = TEXT.start;
@@ -53,7 +55,7 @@ const nightly = (values: Json, place: string): Change[] => [
 const remote = (text: { title: string; about: string }, type: string, store: Record<string, Json>, settings: Record<string, string>): Answer => ({
   ...text,
   features: ["scheduled-remote", "encryption"],
-  ownPaths: [REMOTE],
+  ownPaths: () => [REMOTE],
   isGiven: (values) => isNightly(values) && valueAt(values, `${REMOTE}/type`) === type && !has(values, "scheduled-s3"),
   changes: (values, { name }) => [
     ...nightly(values, "remote"),
@@ -116,9 +118,14 @@ const NO_PASSWORD: Answer = {
   changes: (values) => [{ path: "/auth", value: { openTo: valueAt(values, OPEN_TO) ?? "namespace" } }],
 };
 
+const GENERATED_USERS = "/auth/generate";
+
 function provideUsers(values: Json, { name }: ReleaseTarget): Change[] {
-  if (isFilled(values, "/auth/generate")) return remove(values, NAMED.users.path);
-  return isFilled(values, "/auth/users") ? [] : provide(values, NAMED.users.path, NAMED.users.nameFor(name));
+  if (isFilled(values, GENERATED_USERS)) return remove(values, NAMED.users.path);
+  if (isFilled(values, "/auth/users") || isFilled(values, NAMED.users.path)) return [];
+  // A generated Secret needs the CLI. For those who can do without the CLI, the browser makes the passwords.
+  const needsCli = !usesManifests.peek() || isFilled(values, "/tls/node/generate");
+  return [needsCli ? { path: GENERATED_USERS, value: true } : { path: NAMED.users.path, value: NAMED.users.nameFor(name) }];
 }
 
 export const PASSWORD: Answer = {
@@ -170,27 +177,34 @@ const BUCKET: Answer = {
   switches: [ENCRYPTION],
 };
 
-/** The settings that "Production" proposes. The next questions can change them. */
-const PROPOSED = ["/replicas", "/auth", "/tls/node", "/backup"];
+/** The parts of the values that the next questions can change, each with the features that answer its question. */
+const TOPICS = Object.entries({ "/auth": ["users"], "/tls/node": ["node-tls"], "/backup": BACKUPS });
+const topicOf = (path: string) => TOPICS.find(([top]) => isWithin(path, top));
+const productionSettings = () => leafValues(about.peek()?.examples.find(({ name }) => name === "production")?.values, "", false);
+const productionPaths = (): string[] => [...new Set(productionSettings().map(([path]) => topicOf(path)?.[0] ?? path))];
+
+/** Returns the changes to the example `production`. The user's own settings stay, except for too few pods or nodes. */
+function forProduction(values: Json, release: ReleaseTarget): Change[] {
+  const enough = [...remove(values, SEPARATE_NODES), ...(Number(valueAt(values, "/replicas")) < DEFAULT_REPLICAS ? THREE_PODS.changes(values, release) : [])];
+  const kept = applied(values, enough);
+  const isOpen = (path: string): boolean => !isFilled(kept, path) && !has(kept, ...(topicOf(path)?.[1] ?? []));
+  const changes = [...enough, ...productionSettings().flatMap(([path, value]) => (isOpen(path) ? [{ path, value }] : []))];
+  return has(values, "users") ? changes : [...changes, ...PASSWORD.changes(applied(values, changes), release)];
+}
 
 /** Only a new cluster has this question: the volumes of a running one may bind two pods to one node. */
 export const PURPOSE: Question = {
   title: purpose.title,
   paths: ["/antiAffinity"],
   answers: [
-    { ...purpose.trial, ownPaths: PROPOSED, isGiven: (values) => !hasSeparateNodes(values), changes: (values) => remove(values, SEPARATE_NODES) },
     {
-      ...purpose.production,
-      ownPaths: PROPOSED,
-      isGiven: hasSeparateNodes,
-      changes: (values, release) => [
-        { path: SEPARATE_NODES, value: "hard" },
-        ...(Number(valueAt(values, "/replicas")) < DEFAULT_REPLICAS ? THREE_PODS.changes(values, release) : []),
-        ...(has(values, "users") ? [] : PASSWORD.changes(values, release)),
-        ...(has(values, "node-tls") ? [] : NODE_TLS.changes(values, release)),
-        ...(has(values, ...BACKUPS) ? [] : BUCKET.changes(values, release)),
-      ],
+      ...purpose.trial,
+      aboutFor: (values) => (has(values, "users") ? purpose.trialWithUsers : isForNamespace(values) ? undefined : purpose.trialForAll),
+      ownPaths: productionPaths,
+      isGiven: (values) => !hasSeparateNodes(values),
+      changes: (values) => (hasSeparateNodes(values) ? remove(values, SEPARATE_NODES) : []),
     },
+    { ...purpose.production, ownPaths: productionPaths, isGiven: hasSeparateNodes, changes: forProduction },
   ],
 };
 

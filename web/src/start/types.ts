@@ -15,8 +15,8 @@ export interface Answer {
   changes: (values: Json, release: ReleaseTarget) => Change[];
   /** Stores the part of the answer that is no setting. */
   onGiven?: () => void;
-  /** The settings that other answers overwrite, and that it gets back. */
-  ownPaths?: readonly string[];
+  /** Returns the settings that other answers overwrite, and that it gets back. */
+  ownPaths?: () => readonly string[];
   /** The features that its text stands for. The question lists its other ones. */
   features?: readonly string[];
   /** The titles of settings that it needs, by path. */

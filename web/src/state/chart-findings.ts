@@ -34,9 +34,12 @@ const isAboutOwnValue = ({ path }: Finding, own: Json): boolean => path !== "" &
 export const needsCause = (finding: Finding, own: Json): boolean =>
   isInTemplate(finding) && (!isAboutOwnValue(finding, own) || isObject(valueAt(own, finding.path)));
 
+/** Whether the hint says how to write a template. Other hints about a template's line say what a field of Kubernetes takes. */
+const hasHintForAuthor = ({ code, inChart }: Finding): boolean => code === "invalid-manifest" && (inChart ?? null) !== null;
+
 function atValue(finding: Finding, path: string): Finding {
   const { inChart: _, ...moved } = { ...finding, path };
-  if (!isFailure(finding)) return { ...moved, message: finding.message.replace(TEMPLATE, "") };
+  if (!isFailure(finding)) return { ...moved, message: finding.message.replace(TEMPLATE, ""), ...(hasHintForAuthor(finding) && { hint: TEXT.chart.changeValue }) };
   const reason = /^(?:error: )?(.*)/.exec(finding.message.replace(/^[^]*?\berror: /, ""))?.[1] ?? "";
   return { ...moved, message: TEXT.chart.unusable(reason), hint: TEXT.chart.changeValue };
 }
@@ -71,6 +74,7 @@ export function forVisitors(findings: readonly Finding[], own: Json): Finding[] 
   return findings.flatMap((finding) => {
     if (!isForAuthor(finding, own)) return finding;
     if (!preventsApply(finding)) return [];
-    return causes.value.get(finding.message) === "" ? { ...finding, hint: TEXT.chart.tellAuthor } : finding;
+    if (causes.value.get(finding.message) === "") return { ...finding, hint: TEXT.chart.tellAuthor };
+    return hasHintForAuthor(finding) ? { ...finding, hint: null } : finding;
   });
 }

@@ -123,7 +123,7 @@ function findBlocks({ text, comments, values }: OwnChart): Block[] {
 }
 
 async function parseBlock({ yaml, ...key }: Block): Promise<CommentedKey> {
-  const example = await parseLines(yaml);
+  const { value: example } = await parseLines(yaml);
   return { ...key, value: isObject(example) ? (Object.values(example)[0] ?? null) : example };
 }
 

@@ -23,7 +23,8 @@ let removal: { path: string; before: Draft; after: Draft } | null = null;
 /** Returns the draft to edit. A setting that was emptied and is filled again returns to its old line, with its comments. */
 const draftToEdit = (now: Draft, { path }: Edit): Draft => (removal?.after === now && removal.path === path ? removal.before : now);
 
-const requestOf = ({ path, value, from }: Edit) => {
+const requestOf = ({ path, value, from, source }: Edit) => {
+  if (source !== undefined) return { path, source };
   if (from !== undefined) return { path, from: String(from) };
   return value === undefined ? { path } : { path, value };
 };
@@ -103,7 +104,7 @@ function enqueue(change: Edit, time: number): void {
 }
 
 async function askEdit(now: Draft, change: Edit): Promise<Edited> {
-  if (change.from === undefined && hasRoundedNumber(change.value)) throw new Error(TEXT.form.roundedNumber);
+  if ((change.from ?? change.source) === undefined && hasRoundedNumber(change.value)) throw new Error(TEXT.form.roundedNumber);
   const before = draftToEdit(now, change);
   try {
     return await ask("edit", { ...before, ...requestOf(change) });

@@ -1,5 +1,5 @@
 // JSON values and JSON pointers, such as `/storage/size`.
-import type { Json } from "../engine/types.ts";
+import type { Json, ValueSource } from "../engine/types.ts";
 
 export type JsonObject = { [key: string]: Json };
 
@@ -76,6 +76,8 @@ export interface Edit {
   readonly value: Json | undefined;
   /** Moves the entry with this key of the same list or map to `path`. */
   readonly from?: EntryKey | undefined;
+  /** Where `value` is written. The engine copies that text, so the value keeps its spelling and its findings. */
+  readonly source?: ValueSource;
   /** Edits with the same name are undone together. */
   readonly undoStep?: string;
 }

@@ -50,6 +50,10 @@ export const values = computed(() => pendingEdits.value.reduce((all, edit) => ap
 /** The same over the values of the chart. */
 export const allValues = computed(() => withChartValues(values.value));
 export const hasSyntaxError = signal(false);
+/** The number of replacements when the text was last read. Values from before a replacement are not those of the text. */
+const readAt = signal<number | null>(null);
+/** Whether the text has had a syntax error since it was opened, so that none of its values is known. */
+export const isUnreadable = computed(() => hasSyntaxError.value && readAt.value !== replacements.value);
 
 export const files = signal<readonly File[]>([]);
 export const picture = signal<Picture | null>(null);
@@ -136,7 +140,7 @@ function accept(of: Draft, answer: Preview): void {
     checkedDraft.value = of;
     previewFindings.value = reuse(previewFindings.value, answer.findings);
     hasSyntaxError.value = answer.values === null;
-    if (answer.values !== null) parsedValues.value = reuse(parsedValues.value, answer.values);
+    if (answer.values !== null) [parsedValues.value, readAt.value] = [reuse(parsedValues.value, answer.values), replacements.peek()];
     isOutdated.value = answer.files.length === 0 && answer.findings.some((finding) => finding.severity === "error");
     // Until the draft is linted again, these findings stay, but their lines may have moved.
     lintFindings.value = isOutdated.value ? [] : reuse(lintFindings.value, lintFindings.value.map(withoutPosition));

@@ -57,7 +57,9 @@ export const start = {
   },
   purpose: {
     title: "What is it for?",
-    trial: { title: "Try it", about: "Runs on a single node, too." },
+    trial: { title: "Try it", about: "Runs on a single node, too. It is open: without a password, each pod of its namespace can read and change all data." },
+    trialForAll: "Runs on a single node, too. It is open: without a password, anyone who can reach it can read and change all data.",
+    trialWithUsers: "Runs on a single node, too.",
     production: { title: "Production", about: "Each pod needs a node of its own." },
   },
   size: {

@@ -1,6 +1,6 @@
 // The types of values whose structure only they tell, such as YAML that the user has pasted.
 import type { Json } from "../../engine/types.ts";
-import { isObject, pointer } from "../../state/json.ts";
+import { isObject, pointer, valueAt } from "../../state/json.ts";
 import { parseLines } from "../../state/yaml.ts";
 import { type Setting, titleOf, type ValueType } from "../schema.ts";
 
@@ -44,9 +44,10 @@ export function addedSetting(parent: Setting, key: string, isSecret: boolean): S
 
 export const looksLikeYaml = (text: string): boolean => /^\s*(- |[[{]|["']?[\w./-]+["']?:(\s|$))/.test(text.replace(/^\s*(#.*|---)\r?\n/gm, ""));
 
-/** Returns the list or mapping in a text, which may begin with the key that it is for. Null if it has none. */
-export async function parseCollection(text: string, key: string): Promise<Json> {
-  const whole = await parseLines(text.split(/\r?\n/).filter((line) => line !== "---"));
-  const value = isObject(whole) && Object.keys(whole).join() === key ? (whole[key] ?? null) : whole;
-  return typeof value === "object" ? value : null;
+/** Returns the list or mapping in a text, which may begin with the key that it is for. The value is null if it has none. */
+export async function parseCollection(text: string, key: string): ReturnType<typeof parseLines> {
+  const { value: whole, source } = await parseLines(text.split(/\r?\n/).filter((line) => line !== "---"));
+  const below = isObject(whole) && Object.keys(whole).join() === key ? pointer([key]) : "";
+  const value = valueAt(whole, below);
+  return { value: typeof value === "object" ? value : null, source: { ...source, path: source.path + below } };
 }

@@ -20,9 +20,9 @@ export function usePastedYaml(setting: Setting, value: Json | undefined) {
   const isPossible = setting.isOwn && isEmptyValue(setting.default) && isEmptyValue(value) && (setting.isFree || ["list", "map", "object"].includes(kind));
   const use = async (text: string): Promise<void> => {
     const parsed = await parseCollection(text, key).catch(() => null);
-    const fits = parsed !== null && (isText || Array.isArray(parsed) === (kind === "list"));
-    if (fits || isText) edit({ path, value: fits ? parsed : text.replace(/\r\n/g, "\n") });
-    setLast(fits ? { text, value: parsed } : null);
+    const fits = parsed !== null && parsed.value !== null && (isText || Array.isArray(parsed.value) === (kind === "list"));
+    if (fits || isText) edit(fits ? { path, ...parsed } : { path, value: text.replace(/\r\n/g, "\n") });
+    setLast(fits ? { text, value: parsed.value } : null);
     setProblem(fits || isText ? "" : TEXTS.wrong(kind === "list"));
     setTyped(fits || isText ? null : text);
   };
