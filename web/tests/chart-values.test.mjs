@@ -163,7 +163,7 @@ describe("a trial", { skip }, () => {
       await openCloud(custom);
       await page.lint(page.draft.value);
       await page.findCauses(page.draft.value);
-      const found = page.findings.value.filter(({ severity, isRefusal }) => severity === "error" || isRefusal);
+      const found = page.findings.value.filter(({ severity, blocker }) => severity === "error" || blocker);
       assert.equal(found.length, 1, JSON.stringify(found));
       assert.ok(page.isWithin(found[0].path, `/custom/${path}`), found[0].path);
       assert.doesNotMatch(JSON.stringify(found), /templates\//);
@@ -196,14 +196,15 @@ describe("values.yaml", { skip }, () => {
   });
 });
 
-it("a link can have the texts that aren't masked, and begins with the tag, host names and public ones", { skip }, async () => {
+it("a link can have the texts that aren't masked, and begins with the tag and host names", { skip }, async () => {
   const env = [{ name: "TZ", value: "UTC" }, { name: "API_TOKEN", value: "pear" }];
   const server = { host: "a.test", password: "pear" };
   await openCloud({ theme: "dark", unused: "b", image: { tag: "2" }, server, env, variables: { DB_PASS: "pear" }, github: { key: "pear" }, office: { password: "changeme" } });
-  const rows = page.rowsOf(call("offer", page.draft.value).texts, page.values.value);
-  const chosen = (isTicked) => page.chosenPaths(rows, isTicked).map((path) => path.replace("/custom/", ""));
-  assert.deepEqual(chosen(({ isUsual }) => isUsual), ["theme", "image/tag", "server/host"]);
-  assert.deepEqual(chosen(() => true), ["theme", "unused", "image/tag", "server/host", "env/0/name", "env/0/value", "env/1/name"]);
+  const { texts } = call("offer", page.draft.value);
+  const names = (rows) => rows.map(({ path }) => path.replace("/custom/", ""));
+  assert.deepEqual(names(texts.filter(page.isUsual)), ["image/tag", "server/host"]);
+  assert.deepEqual(names(texts), ["unused", "image/tag", "server/host", "env"]);
+  assert.doesNotMatch(JSON.stringify(texts), /pear/);
 });
 
 it("values that name another chart aren't ready", { skip }, async () => {
@@ -227,7 +228,7 @@ it("only a new release gets the chart's name", { skip }, async () => {
 it("a field that Kubernetes doesn't have yet is refused, but not one behind a feature gate", { skip }, () => {
   const text = "extraContainers: [{ name: a, image: a, lifecycle: { stopSignal: SIGINT } }]";
   const findingFor = (kubeVersion) => call("preview", { release: { name: "a", namespace: "a", kubeVersion }, text }).findings.find(({ code }) => code === "kubernetes-too-old");
-  assert.deepEqual(["1.32", "1.33"].map((version) => findingFor(version).isRefusal), [true, undefined]);
+  assert.deepEqual(["1.32", "1.33"].map((version) => findingFor(version).blocker), ["probable", undefined]);
 });
 
 const HOST = { hosts: [{ host: "db.company.test" }] };

@@ -48,7 +48,7 @@ test("the plan is that of the command-line program, and can start from pasted ma
   await plan(page).getByRole("button", { name: "Download the steps as a script" }).click();
   const script = spawnSync(RQCHART, ["plan", oldFile, valuesFile, "--output", "script"], { encoding: "utf8" }).stdout;
   assert.deepEqual(withoutCommands(readFileSync(await (await downloaded).path(), "utf8")), withoutCommands(script));
-  assert.ok(markdown.includes("rqchart template rqlite --namespace default --values values.yaml | kubectl apply"));
+  assert.ok(markdown.includes("rqchart template rqlite -n default -f values.yaml | kubectl apply"));
   await expectCount(plan(page).locator("tbody tr"), 3);
 
   await page.getByRole("radio", { name: "Running cluster" }).check();

@@ -23,7 +23,7 @@ pub(crate) use checked::{Checked, Repository};
 pub(crate) use progress::{Progress, clear_status, while_working};
 #[cfg(feature = "live")]
 pub(crate) use progress::{can_redraw, show_pods, show_waiting};
-pub(crate) use text::printable_lines;
+pub(crate) use rqchart_core::internal::diagnostic::printable_lines;
 pub(crate) use wrap::Width;
 
 /// Prints findings to standard error, with the line and a caret where there is one.

@@ -26,8 +26,9 @@ pub(crate) mod internal {
     pub use super::codes::CodeExt;
     pub use super::finding::FindingExt;
     pub use super::findings::MAX_FINDINGS;
+    pub use super::notes::Blocker;
     pub use super::pointer::{dotted, is_within, pointer, pointer_keys};
-    pub use super::words::{closest, printable};
+    pub use super::words::{closest, printable, printable_lines};
 }
 pub(crate) use internal::*;
 pub(crate) use report::Report;

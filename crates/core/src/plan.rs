@@ -43,7 +43,7 @@ pub(crate) mod internal {
     pub use super::order::late_deletions::AddRollout;
     pub use super::planner::plan;
     pub use super::shell::{KubeContext, StepExt, quoted, script, script_for};
-    pub use super::text::{direct as direct_text, markdown, plain};
+    pub use super::text::{consequences as consequences_for_reading, direct as direct_text, markdown, plain};
 }
 pub(crate) use internal::*;
 

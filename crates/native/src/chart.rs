@@ -7,6 +7,7 @@
 pub mod archive;
 pub(crate) mod condition;
 mod custom;
+mod defaults;
 pub(crate) mod helm;
 mod oci;
 mod paths;
@@ -25,6 +26,7 @@ use crate::encoding::without_mark;
 use crate::{Error, values};
 
 pub use custom::ChartSchemaExt;
+pub use defaults::{ChangedDefault, ChartDefaults};
 pub use oci::OciReference;
 pub(crate) use paths::FILES;
 pub use paths::{Role, Unused};

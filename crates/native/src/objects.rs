@@ -28,7 +28,9 @@ use serde_json::Value;
 
 pub use read::{is_manifests, parse, parse_files, parse_text};
 pub(crate) use read::{list_items, manifest, read_files};
-pub(crate) use references::{has_host, named_objects, needed_by, needed_objects, reads_key, used_objects, visit};
+pub(crate) use references::{
+    created_secret, has_host, named_objects, needed_by, needed_objects, reads_key, used_objects, visit,
+};
 use views::ObjectExt as _;
 pub(crate) use views::{list, text};
 

@@ -5,6 +5,7 @@
 
 pub(crate) mod application;
 mod compare;
+mod comparison;
 mod judge;
 mod options;
 mod order;
@@ -29,12 +30,14 @@ pub(crate) use read::{defaults::without as without_defaults, last_applied::was_a
 
 /// The items for rqchart's own crates.
 pub(crate) mod internal {
+    pub use super::comparison::{Comparison, Listing, Outcome};
     pub use super::options::{Options, Scope};
     pub use super::read::controller_fields::without_controller_fields;
     pub use super::read::missing::{MissingObject, MissingSet, missing_objects, missing_sets};
     pub use super::read::owners::{gitops, has_helm_mark, helm_release, is_of_owner};
     pub use super::read::readiness::unready_reason;
     pub use super::read::sets::read as state;
+    pub use super::read::unlisted::unseen_fields;
     pub use super::read::{defaults::TOOL_MARKS, last_applied::LAST_APPLIED, left_claims};
     pub use super::stages::{as_applied, differences, has_regenerated_value, plan_direct, plan_with, without_server};
     pub use crate::releases::running::{

@@ -4,6 +4,7 @@ import { accept } from "../state/draft.ts";
 import { isWithin } from "../state/json.ts";
 import { openDoubts } from "../state/lint.ts";
 import { TEXT } from "../text.ts";
+import { CHECKS } from "../text/checks.ts";
 
 export function KeepButton({ doubt }: { doubt: string }) {
   const keep = (event: Event): void => {
@@ -19,11 +20,17 @@ export function KeepButton({ doubt }: { doubt: string }) {
   );
 }
 
+/** The field shows the message of a finding itself. */
 export function DoubtsAt({ path }: { path: string }) {
   const doubts = useComputed(() => openDoubts.value.filter((doubt) => isWithin(doubt.path, path))).value;
-  return doubts.map(({ id, question }) => (
-    <p key={id} class="sample doubt">
-      {question} <KeepButton doubt={id} />
-    </p>
-  ));
+  return (
+    <>
+      {path === "/initSql/text" && <p class="about">{CHECKS.sql.unchecked}</p>}
+      {doubts.map(({ id, question, finding }) => (
+        <p key={id} class="sample doubt">
+          {finding === undefined ? question : CHECKS.probablyFails} <KeepButton doubt={id} />
+        </p>
+      ))}
+    </>
+  );
 }

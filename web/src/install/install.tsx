@@ -9,6 +9,7 @@ import { verdict } from "../state/plan.ts";
 import { featureLines, isPaused, neededNodes, picture } from "../state/results.ts";
 import { isGitOps, tool } from "../state/tool.ts";
 import { CliCommand } from "../steps/cli-command.tsx";
+import { FirstSqlStep } from "../steps/first-sql.tsx";
 import { generatedNames } from "../steps/generated-secrets.tsx";
 import { type Guide, Prerequisites, useGuide } from "../steps/prerequisites.tsx";
 import { Step } from "../steps/step.tsx";
@@ -94,6 +95,7 @@ function LaterSteps({ guide, isNew }: { guide: Guide | undefined; isNew: boolean
   const { routes, backupTest = null, application = null } = guide.installation;
   return (
     <>
+      {isNew && <FirstSqlStep />}
       <LoadStep />
       <AddressStep />
       <NotesStep />

@@ -8,7 +8,7 @@ import { isObject, isWithin, valueAt } from "./json.ts";
 /** The paths of the user's values that cause findings in templates, by the messages of these findings. Empty text: the chart has it by itself. */
 export const causes = signal<ReadonlyMap<string, string>>(new Map());
 
-export const preventsApply = ({ severity, isRefusal }: Finding): boolean => severity === "error" || isRefusal === true;
+export const preventsApply = ({ severity, blocker }: Finding): boolean => severity === "error" || Boolean(blocker);
 const hasPlace = ({ path, line, inChart }: Finding): boolean => path !== "" || (line ?? inChart ?? null) !== null;
 /** How the message about a rendered object ends. */
 const TEMPLATE = / \(templates\/[^()]*\)$/;
@@ -24,7 +24,7 @@ export function readThrow(finding: Finding): { sentence: string; line: string } 
 }
 
 /** Whether it is about an image that can't be parsed, and the engine doesn't know the value behind that. */
-export const isInvalidImage = (finding: Finding): boolean => finding.code === "invalid-manifest" && finding.isRefusal === true && finding.path === "";
+export const isInvalidImage = (finding: Finding): boolean => finding.code === "invalid-manifest" && Boolean(finding.blocker) && finding.path === "";
 
 const isInTemplate = (finding: Finding): boolean =>
   isFailure(finding) || isInvalidImage(finding) || finding.inChart?.includes("templates/") === true || (finding.path === "" && TEMPLATE.test(finding.message));

@@ -1,6 +1,6 @@
 // Reads how clients outside of Kubernetes reach the release, and finds what is valid there but probably doesn't work.
 import { ask } from "../engine/client.ts";
-import type { Entrance, File, Json } from "../engine/types.ts";
+import type { Entrance, File, Finding, Json } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
 import { chartValues, CUSTOM, withChartValues } from "./chart.ts";
 import type { Draft } from "./draft.ts";
@@ -24,6 +24,8 @@ export interface Doubt {
   question: string;
   /** The value to change. Empty if the page can't find it. */
   path: string;
+  /** The warning that has raised it. */
+  finding?: Finding;
 }
 
 const listAt = (value: Json | undefined, path: string): Json[] => [valueAt(value, path) ?? []].flat();

@@ -1,17 +1,31 @@
 // What `rqchart lint` adds to a preview, and the chart's notes. It simulates each single fault, so it runs when the user pauses.
 import { batch, computed, effect, signal } from "@preact/signals";
-import type { Workload } from "../engine/types.ts";
+import type { Finding, Workload } from "../engine/types.ts";
+import { CHECKS } from "../text/checks.ts";
 import { lintOf } from "./answers.ts";
 import { type Draft, isAccepted } from "./draft.ts";
 import { type Doubt, findDoubts, type ReadEntrance, readEntrances } from "./entrances.ts";
-import { reuse } from "./json.ts";
+import { dotted, reuse } from "./json.ts";
 import { afterPause } from "./pause.ts";
-import { checkedDraft, files, isOutdated, lintFindings, values } from "./results.ts";
+import { checkedDraft, files, findings, isOutdated, lintFindings, values } from "./results.ts";
 
 export const notes = signal<string | null>(null);
 export const entrances = signal<readonly ReadEntrance[]>([]);
 const doubts = signal<readonly Doubt[]>([]);
-export const openDoubts = computed(() => (isOutdated.value ? [] : doubts.value.filter(({ id }) => !isAccepted(id))));
+
+/** The message or the hint of such a warning has the value. */
+function doubtAbout(finding: Finding): Doubt {
+  const { path, message, hint } = finding;
+  return { id: JSON.stringify([path, message, hint]), question: CHECKS.areYouSure(dotted(path), message), path, finding };
+}
+
+export const openDoubts = computed(() => {
+  if (isOutdated.value) return [];
+  const warned = findings.value.filter(({ blocker }) => blocker === "probable").map(doubtAbout);
+  // A rule knows the node ports of the database, too.
+  const others = doubts.value.filter(({ path }) => path === "" || warned.every((doubt) => doubt.path !== path));
+  return [...warned, ...others].filter(({ id }) => !isAccepted(id));
+});
 /** Those of the application. */
 export const workloads = signal<readonly Workload[]>([]);
 export const databaseEntrances = computed(() => entrances.value.filter(({ leadsToDatabase }) => leadsToDatabase));

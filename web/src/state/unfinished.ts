@@ -79,8 +79,8 @@ function taskFor(finding: Finding): Task {
   return { text: code === THROWN ? TEXTS.thrown(message) : TEXTS.wrong(place, line ?? null), path, finding };
 }
 
-/** The warnings about objects that Kubernetes would refuse, and about images that it can't parse. */
-export const refusals = computed(() => findings.value.filter(({ isRefusal, severity }) => isRefusal === true && severity === "warning"));
+/** The warnings that must be corrected. Those that can be wrong are doubts. */
+export const refusals = computed(() => findings.value.filter(({ blocker, severity }) => blocker === "certain" && severity === "warning"));
 
 /** A value that a link has left out is asked for once, also if its default is a sample. */
 export const openSamples = computed(() => samples.value.filter((path) => !missingValues.value.includes(path)));

@@ -28,6 +28,7 @@ export const chart = {
     sameDefaults: "No default that you use has changed.",
     templates: "The templates may differ, so check the manifests.",
     list: "Changes of the chart",
+    more: (count: number): string => `${count} more changes`,
     unknown: (path: string): string => `You set \`${path}\`, which this version doesn’t list.`,
     changed: (path: string, from: string, to: string): string => `The default of \`${path}\` has changed from ${from} to ${to}.`,
     added: (path: string, value: string): string => `\`${path}\` is new, with the default ${value}.`,

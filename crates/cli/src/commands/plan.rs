@@ -4,18 +4,17 @@ use std::path::Path;
 
 use clap::{Args, ValueEnum};
 use rqchart::Manifest;
-use rqchart::internal::plan::{self, text};
-use rqchart::internal::{SecretSearch, planned_sets};
-use rqchart_core::internal::plan::SetChart as _;
+use rqchart::internal::SecretSearch;
+use rqchart::internal::plan::{self, Comparison, Listing, Outcome, text};
 use rqchart_core::internal::plan::StepExt as _;
-use rqchart_core::internal::plan::{ChartChange, KubeContext, Plan, PlanVerdict, Source, Sources, quoted};
+use rqchart_core::internal::plan::{KubeContext, PlanVerdict, Source, Sources, quoted};
 use rqchart_core::internal::rules::elsewhere::OUTDATED_SCRIPTS;
-use rqchart_core::internal::{PlannedSet, script_for_sets};
 use rqchart_core::release::KubeVersion;
 use rqchart_core::settings::DnsLabel;
 
 use crate::failure::Failure;
 use crate::flags::{ContextArgs, FindingArgs, PlaceArgs, ValueArgs};
+use crate::input::sources::require_whole_link;
 use crate::plan::kubectl::Kubectl;
 use crate::plan::live::{self, Forbidden, LiveObjects};
 use crate::plan::observed;
@@ -85,24 +84,14 @@ pub(crate) enum PlanFormat {
 pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
     let (old, new) = report::while_working("Reading the manifests", || read_sides(args))?;
     let has_clusters = matches!(new, Side::Clusters(..));
-    let Some(Change { old, new, old_source, applied, options, chart }) = load_change(args, old, new)? else {
+    let Some(Change { comparison, old_source, applied }) = load_change(args, old, new)? else {
         return Ok(Verdict::Findings);
     };
-    for objects in [&old, &new] {
-        if let Some(missing) = plan::missing_objects(objects).first() {
-            return Err(Failure::new(missing.to_string()));
-        }
-    }
-    // With --from-cluster, `live` has made sure that there is none.
-    if let Some(missing) = plan::missing_sets(&old).first().filter(|_| !args.from_cluster) {
-        return Err(Failure::new(missing.to_string()));
-    }
-    let applied = applied.with_owner(old.iter().find_map(plan::helm_release).as_ref());
+    let applied = applied.with_owner(comparison.old.iter().find_map(plan::helm_release).as_ref());
     let sources = |objects: &[&Manifest]| Sources { old: old_source.clone(), new: applied.source(objects) };
-    let version = kube_version(args)?;
-    let mut plan =
-        report::while_working("Comparing the objects", || plan::plan_with(&old, &new, version, options, sources));
-    plan.set_chart(chart);
+    let mut outcome =
+        report::while_working("Comparing the objects", || comparison.plan(sources)).map_err(Failure::new)?;
+    let plan = &mut outcome.plan;
     if args.findings.show_values {
         plan.objects.iter_mut().flat_map(|object| &mut object.fields).for_each(|field| field.masked = None);
     }
@@ -116,8 +105,7 @@ pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
         }
     }
     let verdict = plan.verdict;
-    let sets = || planned_sets(&old, &new, args.from_cluster);
-    output::print(&format_plan(plan, args.output, &args.cluster.printed(), sets))?;
+    output::print(&format_plan(outcome, args.output, &args.cluster.printed()))?;
     Ok(match (verdict, args.fail_on) {
         (PlanVerdict::Safe, _) | (_, FailOn::Never) | (PlanVerdict::NeedsSteps, FailOn::Dangerous) => Verdict::Fine,
         (PlanVerdict::NeedsSteps, FailOn::Steps) => Verdict::NeedsSteps,
@@ -125,14 +113,13 @@ pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
     })
 }
 
-/// Returns the cluster's version of Kubernetes: the flag's, the server's, or the default.
-fn kube_version(args: &PlanArgs) -> Result<KubeVersion, Failure> {
-    let version = match &args.place.kube_version {
-        Some(version) => KubeVersion::parse(version),
-        None if args.from_cluster => Kubectl(&args.cluster).server_version()?,
-        None => None,
-    };
-    Ok(version.unwrap_or(KubeVersion::DEFAULT))
+/// Returns the cluster's version of Kubernetes: the flag's, or the server's.
+fn kube_version(args: &PlanArgs) -> Result<Option<KubeVersion>, Failure> {
+    match &args.place.kube_version {
+        Some(version) => Ok(KubeVersion::parse(version)),
+        None if args.from_cluster => Kubectl(&args.cluster).server_version(),
+        None => Ok(None),
+    }
 }
 
 /// Reads OLD and NEW. With `--from-cluster` there is no OLD yet.
@@ -181,13 +168,10 @@ fn refuse_release_name(args: &PlanArgs) -> Result<(), Failure> {
 
 /// The objects before and after a change.
 struct Change {
-    old: Vec<Manifest>,
-    new: Vec<Manifest>,
+    comparison: Comparison,
     old_source: Source,
     /// How the new objects are applied.
     applied: Applied,
-    options: plan::Options,
-    chart: Option<ChartChange>,
 }
 
 /// Loads the objects of both sides and reports findings. Returns `None` when the findings forbid a plan.
@@ -206,7 +190,7 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
     // A file that is part of both sides has the same findings twice.
     let more: Vec<_> = new.findings.iter().filter(|finding| !findings.contains(finding)).cloned().collect();
     findings.extend(more);
-    let findings = args.findings.filter(findings);
+    let findings = require_whole_link(args.findings.filter(findings));
     report::findings(&findings);
     if args.findings.verdict(&findings) == Verdict::Findings {
         return Ok(None);
@@ -216,13 +200,12 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
     }
     let chart = new.chart_change(old.as_ref());
     let Objects { manifests: new, applied, release: (name, namespace), .. } = new;
-    let mut options = plan::Options::default();
-    let (old, old_source) = if let Some(old) = old {
-        if let Some(warning) = observed::check_saved(&old.manifests) {
+    let (old, old_source, listing) = if let Some(old) = old {
+        if let Some(warning) = plan::unseen_fields(&old.manifests) {
             report::warning(&warning);
         }
         let source = old.applied.source(&[]);
-        (old.manifests, source)
+        (old.manifests, source, None)
     } else {
         Kubectl(&args.cluster).check_target(release.place.namespace.as_deref(), &namespace)?;
         let is_explicit = release.name.is_some() && release.place.namespace.is_some();
@@ -236,10 +219,11 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
         }
         let release = live::ReleaseQuery { kubectl: Kubectl(&args.cluster), name, namespace, is_explicit };
         let Some(live) = load_live(args, &release, &new)? else { return Ok(None) };
-        options.has_all_classes = live.has_all_classes;
-        (live.objects, Source::Unknown)
+        let has_secrets = live.forbidden.iter().all(|it| it.kind != "Secret");
+        (live.objects, Source::Unknown, Some(Listing { has_all_classes: live.has_all_classes, has_secrets }))
     };
-    Ok(Some(Change { old, new, old_source, applied, options, chart }))
+    let comparison = Comparison { old, new, listing, version: kube_version(args)?, chart };
+    Ok(Some(Change { comparison, old_source, applied }))
 }
 
 /// Asks the cluster for a release's objects. Returns `None` with `--strict` if some of them can't be read.
@@ -269,20 +253,21 @@ fn load_live(
     Ok(Some(live))
 }
 
-fn format_plan(
-    mut plan: Plan,
-    format: PlanFormat,
-    context: &KubeContext,
-    sets: impl Fn() -> Vec<PlannedSet>,
-) -> String {
+fn format_plan(mut outcome: Outcome, format: PlanFormat, context: &KubeContext) -> String {
+    let plan = &mut outcome.plan;
     match format {
-        PlanFormat::Text | PlanFormat::Markdown => crate::plan::text::write_commands(&mut plan, context),
-        PlanFormat::Script | PlanFormat::Json => plan.steps.iter_mut().for_each(|step| step.use_context(context)),
-    }
-    match format {
-        PlanFormat::Text => crate::plan::text::for_stdout(&plan),
-        PlanFormat::Markdown => report::printable_lines(&text::markdown(&plan)),
-        PlanFormat::Script => report::printable_lines(&script_for_sets(&plan, context, &sets())),
-        PlanFormat::Json => report::json::indented(&plan),
+        PlanFormat::Text => {
+            crate::plan::text::write_commands(plan, context);
+            crate::plan::text::for_stdout(plan)
+        }
+        PlanFormat::Markdown => {
+            crate::plan::text::write_commands(plan, context);
+            report::printable_lines(&text::markdown(plan))
+        }
+        PlanFormat::Script => outcome.script(context),
+        PlanFormat::Json => {
+            plan.steps.iter_mut().for_each(|step| step.use_context(context));
+            report::json::indented(&outcome.plan)
+        }
     }
 }

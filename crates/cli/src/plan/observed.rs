@@ -5,7 +5,6 @@
 use std::collections::HashSet;
 
 use rqchart::Manifest;
-use rqchart::internal::plan::LAST_APPLIED;
 use rqchart::internal::plan::inventory::{claim_prefixes, needs_classes, needs_volumes, pod_selector};
 use rqchart::internal::views::ObjectExt as _;
 
@@ -95,17 +94,4 @@ fn unread_claims(sets: &[Manifest], known: &HashSet<String>) -> Vec<String> {
         }
     }
     claims
-}
-
-/// Returns a warning if saved objects of a cluster don't show which of their fields were applied.
-pub(crate) fn check_saved(old: &[Manifest]) -> Option<String> {
-    let is_unclear = |set: &&Manifest| {
-        let has_run = !set.uid().is_empty() && set.status()["replicas"].is_number();
-        has_run && set.annotation(LAST_APPLIED).is_none() && set.metadata()["managedFields"].is_null()
-    };
-    let Manifest { template, name, .. } = old.iter().filter(|object| object.is_kind("StatefulSet")).find(is_unclear)?;
-    Some(format!(
-        "the plan can't see which fields NEW removes, because StatefulSet/{name} in {template} has no managedFields. Save it \
-         with kubectl get --show-managed-fields"
-    ))
 }

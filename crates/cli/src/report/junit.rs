@@ -37,7 +37,11 @@ pub(crate) fn cases(cases: &[(&str, std::time::Duration, Ending<'_>)]) -> String
         let result = match ending {
             Ending::Passed => String::new(),
             Ending::Failed(reason) => {
-                format!("<failure message=\"{}\">{}</failure>", message(reason), escape(&text::printable_lines(reason)))
+                format!(
+                    "<failure message=\"{}\">{}</failure>",
+                    message(reason),
+                    escape(&super::printable_lines(reason))
+                )
             }
             Ending::Skipped(reason) => format!("<skipped message=\"{}\"/>", message(reason)),
         };

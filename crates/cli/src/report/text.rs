@@ -98,8 +98,3 @@ fn describe(unique: &Unique<'_>, style: &Style) -> String {
     }
     text
 }
-
-/// Makes each line safe to print.
-pub(crate) fn printable_lines(text: &str) -> String {
-    text.lines().map(|line| printable(line) + "\n").collect()
-}

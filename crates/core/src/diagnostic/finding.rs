@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 
-use super::notes::Notes;
+use super::notes::{Blocker, Notes};
 use super::{Code, Location, Severity, dotted};
 
 /// A finding about the user's input.
@@ -150,8 +150,7 @@ impl Finding {
 
     /// Creates the warning about a field that Kubernetes drops while its feature gate is off.
     pub(crate) fn about_feature_gate(path: impl Into<String>, message: String) -> Self {
-        let mut warning = Self::warning(Code::KubernetesTooOld, path, message);
-        warning.notes.needs_feature_gate = true;
+        let warning = Self::warning(Code::KubernetesTooOld, path, message);
         warning.with_hint("remove it, or make sure that the gate is enabled")
     }
 
@@ -239,6 +238,13 @@ pub impl Finding {
     #[allow(clippy::return_self_not_must_use, reason = "easy-ext would copy `must_use` to the impl")]
     fn without_values(mut self) -> Self {
         self.notes.quotes_no_value = true;
+        self
+    }
+
+    /// Says that Kubernetes refuses an object, or that a pod starts in no cluster.
+    #[allow(clippy::return_self_not_must_use, reason = "easy-ext would copy `must_use` to the impl")]
+    fn blocking(mut self, blocker: Blocker) -> Self {
+        self.notes.blocker = Some(blocker);
         self
     }
 

@@ -1,5 +1,8 @@
 //! The facts about a finding that rqchart's own crates pass to each other.
 
+use schemars::JsonSchema;
+use serde::Serialize;
+
 /// The facts about a finding that no report shows.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Notes {
@@ -13,6 +16,16 @@ pub struct Notes {
     pub quotes_no_value: bool,
     /// JSON pointer to a field of the object in `subject`, or else to a missing value.
     pub field: Option<String>,
-    /// Whether Kubernetes accepts the object, and drops the field while its feature gate is off.
-    pub needs_feature_gate: bool,
+    /// Set if the warning says that Kubernetes refuses an object, or that a pod starts in no cluster.
+    pub blocker: Option<Blocker>,
+}
+
+/// How sure a rule is that Kubernetes refuses an object, or that a pod doesn't start.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum Blocker {
+    /// The value must be corrected.
+    Certain,
+    /// An unusual cluster accepts it: one with its own images, a newer Kubernetes, or huge nodes.
+    Probable,
 }

@@ -1,6 +1,6 @@
 //! How a check adds its findings to a list: `findings.error(code, path, message).hint(hint)`.
 
-use super::{Code, Finding};
+use super::{Blocker, Code, Finding};
 
 /// A list that checks report to. Each method returns the new finding, so that it can get a hint.
 pub(crate) trait Report {
@@ -23,6 +23,12 @@ impl Report for Vec<Finding> {
 }
 
 impl Finding {
+    /// Says that Kubernetes refuses an object, or that a pod starts in no cluster.
+    pub(crate) fn blocks(&mut self, blocker: Blocker) -> &mut Self {
+        self.notes.blocker = Some(blocker);
+        self
+    }
+
     pub(crate) fn hint(&mut self, hint: impl Into<String>) {
         self.hint = Some(hint.into());
     }

@@ -25,3 +25,9 @@ pub fn printable(text: &str) -> String {
         })
         .collect()
 }
+
+/// Makes each line of a text [`printable`].
+#[must_use]
+pub fn printable_lines(text: &str) -> String {
+    text.lines().map(|line| printable(line) + "\n").collect()
+}

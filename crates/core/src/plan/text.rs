@@ -117,7 +117,7 @@ pub fn markdown(plan: &Plan) -> String {
 }
 
 /// Returns the consequences with lost protection first: nothing fails for it, so it is easy to overlook.
-fn consequences(plan: &Plan) -> impl Iterator<Item = &Consequence> {
+pub fn consequences(plan: &Plan) -> impl Iterator<Item = &Consequence> {
     let (lost, others): (Vec<_>, Vec<_>) = plan.consequences.iter().partition(|it| it.id.is_lost_protection());
     lost.into_iter().chain(others)
 }

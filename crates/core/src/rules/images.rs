@@ -1,6 +1,6 @@
 //! Rules about the names of images.
 
-use crate::diagnostic::{Code, Correction, Finding, Report};
+use crate::diagnostic::{Blocker, Code, Correction, Finding, FindingExt as _, Report};
 use crate::rqlited::tag_without_prefix;
 use crate::settings::{ExporterImage, UploaderImage};
 use crate::topology::Topology;
@@ -54,7 +54,7 @@ pub(super) fn digests(topology: &Topology, findings: &mut Vec<Finding>) {
 pub(super) fn tag_prefix(topology: &Topology, findings: &mut Vec<Finding>) {
     if let Some(tag) = tag_without_prefix(topology.voters.pod.image.as_str()) {
         let message = "the tags of rqlite's images have no \"v\", so pods can't pull this one";
-        let finding = Finding::warning(Code::InvalidValue, "/image/tag", message);
+        let finding = Finding::warning(Code::InvalidValue, "/image/tag", message).blocking(Blocker::Probable);
         findings.push(finding.with_correction(Correction::Value(tag.into())));
     }
 }

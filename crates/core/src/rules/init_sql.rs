@@ -1,6 +1,6 @@
 //! Rules about the SQL for the first start.
 
-use crate::diagnostic::{Code, Finding, Report};
+use crate::diagnostic::{Blocker, Code, Finding, Report};
 use crate::settings::InitSql;
 use crate::sql::{self, Pragma, Statement, Volatile};
 use crate::topology::limits::LARGE_STACKS;
@@ -81,7 +81,8 @@ pub(super) fn depth(topology: &Topology, findings: &mut Vec<Finding>) {
     }
     if let Some((line, risk)) = statements(topology).find_map(|it| Some((it.line, sql::too_deep(it.text)?))) {
         let hint = format!("write the rows with VALUES, or remove {name} from extraEnv");
-        findings.warning(Code::InvalidValue, "/initSql/text", format!("line {line} of the SQL: {risk}")).hint(hint);
+        let message = format!("line {line} of the SQL: {risk}");
+        findings.warning(Code::InvalidValue, "/initSql/text", message).blocks(Blocker::Probable).hint(hint);
     }
 }
 

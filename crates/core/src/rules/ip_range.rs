@@ -2,7 +2,7 @@
 
 use ipnet::IpNet;
 
-use crate::diagnostic::{Code, Finding, Report};
+use crate::diagnostic::{Blocker, Code, Finding, Report};
 use crate::settings::Cidr;
 
 /// The pattern of a range accepts the addresses that the standard library reads.
@@ -20,6 +20,9 @@ pub(super) fn is_inside(inner: &Cidr, outer: &Cidr) -> bool {
 pub(super) fn first_address(range: &Cidr, path: String, findings: &mut Vec<Finding>) {
     if let Some(parsed) = parse(range).filter(|parsed| *parsed != parsed.trunc()) {
         let message = format!("{range} doesn't begin with the first address of the range");
-        findings.warning(Code::InvalidValue, path, message).hint(format!("use {}", parsed.trunc()));
+        findings
+            .warning(Code::InvalidValue, path, message)
+            .blocks(Blocker::Probable)
+            .hint(format!("use {}", parsed.trunc()));
     }
 }

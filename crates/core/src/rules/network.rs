@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::diagnostic::{Code, Finding, Report};
+use crate::diagnostic::{Blocker, Code, Finding, Report};
 use crate::settings::DnsPolicy;
 use crate::topology::Topology;
 
@@ -44,7 +44,10 @@ pub(super) fn same_alias(topology: &Topology, findings: &mut Vec<Finding>) {
             let message =
                 format!("{} is listed twice, which rqchart apply, Flux and server-side apply refuse", alias.ip);
             let hint = "list all its hostnames in one entry";
-            findings.warning(Code::NameClash, format!("/hostAliases/{index}/ip"), message).hint(hint);
+            findings
+                .warning(Code::NameClash, format!("/hostAliases/{index}/ip"), message)
+                .blocks(Blocker::Probable)
+                .hint(hint);
         }
     }
 }

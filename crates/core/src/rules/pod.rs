@@ -1,6 +1,6 @@
 //! Rules about how pods start, stop and use resources.
 
-use crate::diagnostic::{Code, Finding, Report};
+use crate::diagnostic::{Blocker, Code, Finding, Report};
 use crate::settings::{Object, Quantity, Strategy};
 use crate::topology::{PAUSE_SECONDS, Topology, mentions_pre_stop};
 
@@ -133,7 +133,13 @@ fn amounts(path: &str, amounts: [(&str, Option<&Quantity>, Option<&Quantity>); 3
                 findings.error(Code::InvalidQuantity, path, message).hint("write it like 500m or 2");
             } else if amount.millis() >= EXCESSIVE_CPU_MILLIS {
                 let hint = format!("for thousandths, write {amount}m");
-                findings.warning(Code::InvalidQuantity, path, format!("this asks for {amount} whole CPUs")).hint(hint);
+                let warning =
+                    findings.warning(Code::InvalidQuantity, path, format!("this asks for {amount} whole CPUs"));
+                warning.hint(hint);
+                // The scheduler looks for a node with the request. Without a request, it takes the limit.
+                if list == "requests" || request.is_none() {
+                    warning.blocks(Blocker::Probable);
+                }
             }
         }
         let (Some(request), Some(limit)) = (request, limit) else { continue };

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::diagnostic::{Code, Finding, MAX_FINDINGS, Report, closest, dotted};
+use crate::diagnostic::{Blocker, Code, Finding, MAX_FINDINGS, Report, closest, dotted};
 use crate::opt_outs::AUTO_VACUUM;
 use crate::rqlited::{FLAGS, Flag, Kind, MIN_VERSION, Version};
 use crate::settings::Duration;
@@ -82,7 +82,11 @@ pub(super) fn version(topology: &Topology, findings: &mut Vec<Finding>) {
     } else {
         "see rqchart explain untried-version"
     };
-    findings.warning(Code::UntriedVersion, "/image/tag", message).hint(hint);
+    let warning = findings.warning(Code::UntriedVersion, "/image/tag", message);
+    warning.hint(hint);
+    if version < MIN_VERSION {
+        warning.blocks(Blocker::Probable);
+    }
 }
 
 pub(super) fn newer_version(topology: &Topology, findings: &mut Vec<Finding>) {
@@ -218,7 +222,7 @@ fn check_names(arguments: &[Argument], version: Option<Version>, findings: &mut 
             if let Some(version) = version.filter(|version| *version > NEWEST_KNOWN_VERSION) {
                 let message = format!("-{name} is new, or rqlited {version} doesn't start with it");
                 let hint = "see https://rqlite.io/docs/guides/config/ for all flags";
-                findings.warning(Code::UntriedVersion, &argument.setting, message).hint(hint);
+                findings.warning(Code::UntriedVersion, &argument.setting, message).blocks(Blocker::Probable).hint(hint);
                 continue;
             }
             let finding = finding(format!("rqlited has no flag -{name}"));

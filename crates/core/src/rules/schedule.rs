@@ -1,6 +1,6 @@
 //! Rules about the schedule of the backup job.
 
-use crate::diagnostic::{Code, Finding, Report};
+use crate::diagnostic::{Blocker, Code, Finding, FindingExt as _, Report};
 use crate::schedule::{Schedule, ScheduleError};
 use crate::settings::{BackupVolume, CronSchedule, Quantity, ScheduledBackup, TimeZone};
 use crate::topology::Topology;
@@ -91,7 +91,7 @@ pub(super) fn time_zone(topology: &Topology, findings: &mut Vec<Finding>) {
         Finding::error(Code::InvalidValue, path, format!("{zone} is not a time zone of the IANA database"))
     } else if !ZONES.split_ascii_whitespace().any(|known| known == zone) {
         let message = format!("the IANA database probably has no time zone {zone}");
-        Finding::warning(Code::InvalidValue, path, message)
+        Finding::warning(Code::InvalidValue, path, message).blocking(Blocker::Probable)
     } else {
         return;
     };

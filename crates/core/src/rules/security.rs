@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::diagnostic::{Code, Finding, Report};
+use crate::diagnostic::{Blocker, Code, Finding, Report};
 use crate::settings::{AppArmorType, Id, SeccompType};
 use crate::topology::{Topology, may_leave_folder};
 
@@ -30,7 +30,7 @@ pub(super) fn non_root_user(topology: &Topology, findings: &mut Vec<Finding>) {
     } else if user.is_none() && !is_for_openshift {
         let message = "no pod starts, because the image names its user, and runAsNonRoot needs a number";
         let hint = "use 10050; on OpenShift, set runAsGroup and fsGroup to null, too";
-        findings.warning(Code::MissingKey, path, message).hint(hint);
+        findings.warning(Code::MissingKey, path, message).blocks(Blocker::Probable).hint(hint);
     }
 }
 
@@ -54,7 +54,7 @@ pub(super) fn root_containers(topology: &Topology, findings: &mut Vec<Finding>) 
         if user == Some(0) && context["runAsNonRoot"].as_bool().unwrap_or(pod.run_as_non_root) {
             let message = "this container never starts, because user 0 is root, and runAsNonRoot is true";
             let hint = "add runAsNonRoot: false to its securityContext, or use another user";
-            findings.warning(Code::Contradiction, path, message).hint(hint);
+            findings.warning(Code::Contradiction, path, message).blocks(Blocker::Certain).hint(hint);
         }
     }
 }
@@ -69,7 +69,7 @@ pub(super) fn user_namespace(topology: &Topology, findings: &mut Vec<Finding>) {
         if let Some(id) = id.filter(|id| *id > MAX_ID) {
             let message = format!("no pod starts, because there is no ID {id} with hostUsers: false");
             let hint = "use an ID up to 65535, or raise the kubelet's userNamespaces.idsPerPod";
-            findings.warning(Code::OutOfRange, format!("{group}/{key}"), message).hint(hint);
+            findings.warning(Code::OutOfRange, format!("{group}/{key}"), message).blocks(Blocker::Probable).hint(hint);
         }
     };
     let (pod, container) = (&topology.voters.pod.security.pod, &topology.voters.pod.security.container);
@@ -180,6 +180,6 @@ pub(super) fn openshift(topology: &Topology, findings: &mut Vec<Finding>) {
     let fixed = fixed.find_map(|(id, path)| Some((id.filter(|id| *id < FIRST_ID)?, path)));
     if let Some((id, path)) = fixed.filter(|_| topology.api_versions.names_group("security.openshift.io")) {
         let message = format!("OpenShift chooses the user and groups itself, and refuses pods with the ID {id}");
-        findings.warning(Code::InvalidValue, path, message).hint("add --preset openshift");
+        findings.warning(Code::InvalidValue, path, message).blocks(Blocker::Probable).hint("add --preset openshift");
     }
 }

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use std::ops::RangeInclusive;
 
 use super::{ip_range, kubernetes};
-use crate::diagnostic::{Code, Finding, Report};
+use crate::diagnostic::{Blocker, Code, Finding, FindingExt as _, Report};
 use crate::settings::{
     Ip, IpFamily, IpFamilyPolicy, Port, ServiceType, SessionAffinity, TrafficDistribution, TrafficPolicy,
 };
@@ -59,7 +59,7 @@ fn outside_node_ports(first: i64, last: i64, path: String) -> Option<Finding> {
     let port = [first, last].into_iter().find(|port| !NODE_PORTS.contains(port))?;
     let (min, max) = (NODE_PORTS.start(), NODE_PORTS.end());
     let message = format!("{port} is not in Kubernetes' default range of node ports, {min} to {max}");
-    Some(Finding::warning(Code::OutOfRange, path, message))
+    Some(Finding::warning(Code::OutOfRange, path, message).blocking(Blocker::Probable))
 }
 
 pub(super) fn same_address(topology: &Topology, findings: &mut Vec<Finding>) {

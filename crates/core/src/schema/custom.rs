@@ -126,6 +126,11 @@ impl CustomSchema {
         })
     }
 
+    /// Returns a schema with only its defaults.
+    pub fn only_defaults(&self) -> Value {
+        only_defaults(&self.schema).unwrap_or_else(|| Map::new().into())
+    }
+
     /// Returns it as a part of the schema of all values. `defaults` are the chart's values below [`CUSTOM`].
     ///
     /// A key with a default isn't required. With `is_partial` none is, because another file may have it.
@@ -140,7 +145,7 @@ impl CustomSchema {
 }
 
 /// Adds the defaults of missing keys. A null removes its key as in Helm, unless the schema allows null there.
-fn complete(value: &mut Value, schema: &Value) {
+pub fn complete(value: &mut Value, schema: &Value) {
     match value {
         Value::Array(items) => items.iter_mut().for_each(|item| complete(item, &schema["items"])),
         Value::Object(map) => {
@@ -156,6 +161,25 @@ fn complete(value: &mut Value, schema: &Value) {
         }
         _ => {}
     }
+}
+
+/// Keeps the keywords in which [`complete`] finds defaults. `None` if there are none.
+fn only_defaults(schema: &Value) -> Option<Value> {
+    let kept = |(keyword, value): (&String, &Value)| {
+        let value = match keyword.as_str() {
+            "default" => value.clone(),
+            "items" | "additionalProperties" => only_defaults(value)?,
+            // A field without defaults stays, so that those of `additionalProperties` don't apply to it.
+            "properties" => {
+                let field = |(key, field): (&String, _)| (key.clone(), only_defaults(field).unwrap_or(true.into()));
+                value.as_object()?.iter().map(field).collect()
+            }
+            _ => return None,
+        };
+        Some((keyword.clone(), value))
+    };
+    let keywords: Map<_, _> = schema.as_object()?.iter().filter_map(kept).collect();
+    (!keywords.is_empty()).then(|| keywords.into())
 }
 
 fn add_paths(schema: &Value, path: &str, paths: &mut Vec<String>) {

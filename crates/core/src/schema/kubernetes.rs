@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::mistakes::{self, Mistake, Problem};
 use super::validator::KUBERNETES;
 use super::{findings, objects};
-use crate::diagnostic::{Code, Correction, Finding, Severity, closest};
+use crate::diagnostic::{Blocker, Code, Correction, Finding, FindingExt as _, Severity, closest};
 use crate::kinds;
 
 /// The settings to check, as JSON pointers, with the names of their schemas in `kubernetes.json`.
@@ -104,18 +104,21 @@ fn finding(mistake: &Mistake<'_>) -> Finding {
     let warning = |message| Finding::warning(Code::KubernetesField, &mistake.path, message);
     match &mistake.problem {
         Problem::UnknownKey(key) => {
-            let finding = warning(format!("Kubernetes has no field {key:?} here"));
+            // A newer Kubernetes may have it.
+            let finding = warning(format!("Kubernetes has no field {key:?} here")).blocking(Blocker::Probable);
             let fields = findings::properties(mistake.schema);
             match closest(key, fields.iter().copied()) {
                 Some(similar) => finding.with_correction(Correction::Key(similar.to_owned())),
                 None => finding.with_hint(format!("the fields here are {}", fields.join(", "))),
             }
         }
-        Problem::MissingKey(key) => warning(format!("Kubernetes needs the field {key:?} here")),
+        Problem::MissingKey(key) => {
+            warning(format!("Kubernetes needs the field {key:?} here")).blocking(Blocker::Certain)
+        }
         _ => {
             let mut finding = findings::finding(mistake);
             (finding.code, finding.severity) = (Code::KubernetesField, Severity::Warning);
-            finding
+            finding.blocking(Blocker::Certain)
         }
     }
 }

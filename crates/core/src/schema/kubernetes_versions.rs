@@ -5,7 +5,7 @@
 use serde_json::Value;
 
 use super::kubernetes::PARTS;
-use crate::diagnostic::{Code, Finding, pointer};
+use crate::diagnostic::{Blocker, Code, Finding, FindingExt as _, pointer};
 use crate::release::KubeVersion;
 
 /// Fields that 1.27 doesn't have: the end of the path without indexes, the first minor version with the field, the first one
@@ -71,7 +71,9 @@ fn finding(path: &str, keys: &str, version: KubeVersion) -> Option<Finding> {
     if is_before(*added) {
         let message = format!("this field needs Kubernetes 1.{added}, and the manifests are for {major}.{minor}");
         let hint = "remove it, or set --kube-version to the version of your cluster";
-        return Some(Finding::warning(Code::KubernetesTooOld, path, message).with_hint(hint));
+        return Some(
+            Finding::warning(Code::KubernetesTooOld, path, message).with_hint(hint).blocking(Blocker::Probable),
+        );
     }
     let message = format!("Kubernetes {major}.{minor} drops this field without the feature gate {gate}");
     enabled.is_none_or(is_before).then(|| Finding::about_feature_gate(path, message))
@@ -79,7 +81,6 @@ fn finding(path: &str, keys: &str, version: KubeVersion) -> Option<Finding> {
 
 #[cfg(test)]
 mod tests {
-    use crate::diagnostic::FindingExt as _;
     use serde_json::json;
 
     use super::*;
@@ -110,7 +111,7 @@ mod tests {
                 assert_eq!(findings.len(), usize::from(minor < enabled), "1.{minor}: {values}");
                 for finding in findings {
                     assert!(finding.path.ends_with(end) && !finding.is_error(), "{finding}");
-                    assert_eq!(finding.notes().needs_feature_gate, minor >= added, "{finding}");
+                    assert_eq!(finding.notes().blocker.is_some(), minor < added, "{finding}");
                 }
             }
         }

@@ -9,7 +9,7 @@ mod types;
 
 use serde_json::{Map, Value};
 
-use crate::diagnostic::{Code, Finding, MAX_FINDINGS, closest, pointer};
+use crate::diagnostic::{Blocker, Code, Finding, FindingExt as _, MAX_FINDINGS, closest, pointer};
 use crate::release::KubeVersion;
 use types::{Field, Type};
 
@@ -42,6 +42,8 @@ enum Refusal {
     ByApply,
     /// Server-side apply, unless its Kubernetes is newer than the table.
     UnknownField,
+    /// None: an older Kubernetes has the field.
+    RemovedField,
 }
 
 /// Returns an error for each field for which the API server certainly refuses a request. Paths lead to fields of the object.
@@ -93,7 +95,10 @@ impl Found {
     fn refuse(&mut self, refusal: Refusal, path: &str, message: impl Into<String>, hint: impl Into<String>) {
         if self.0.len() < MAX_FINDINGS {
             let hint = Some(hint.into()).filter(|hint| !hint.is_empty());
-            self.0.push((Finding { hint, ..Finding::warning(Code::KubernetesField, path, message) }, refusal));
+            let is_other_version = matches!(refusal, Refusal::UnknownField | Refusal::RemovedField);
+            let blocker = if is_other_version { Blocker::Probable } else { Blocker::Certain };
+            let warning = Finding::warning(Code::KubernetesField, path, message).blocking(blocker);
+            self.0.push((Finding { hint, ..warning }, refusal));
         }
     }
 
@@ -132,7 +137,7 @@ impl Found {
                     let all = || format!("the fields here are {}", names().collect::<Vec<_>>().join(", "));
                     let hint = closest(key, names()).map_or_else(all, |similar| format!("did you mean {similar:?}?"));
                     let was_removed = REMOVED_FIELDS.contains(&(known.name, key));
-                    let refusal = if was_removed { Refusal::Uncertain } else { Refusal::UnknownField };
+                    let refusal = if was_removed { Refusal::RemovedField } else { Refusal::UnknownField };
                     self.refuse(refusal, &path, format!("Kubernetes has no field {key:?} here"), hint);
                 }
             }

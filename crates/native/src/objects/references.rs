@@ -1,5 +1,6 @@
 //! Finds the objects that a pod or another object refers to.
 
+use rqchart_core::internal::plan::HasKind as _;
 use serde_json::Value;
 
 use super::views::{ObjectExt as _, PodView, entries, items};
@@ -108,4 +109,14 @@ pub(crate) fn has_host(object: &Manifest, service: &str) -> bool {
     let is_delimiter = |c: char| !(c.is_ascii_alphanumeric() || "-_.".contains(c));
     let mut words = texts.into_iter().filter_map(Value::as_str).flat_map(|text| text.split(is_delimiter));
     words.any(|word| word.trim_start_matches('-').split('.').next() == Some(service))
+}
+
+/// Returns the name of the Secret that a controller creates for an object.
+pub(crate) fn created_secret(manifest: &Manifest) -> Option<&str> {
+    match manifest.known_kind() {
+        "Certificate" => manifest.text("/spec/secretName"),
+        "ExternalSecret" => manifest.text("/spec/target/name").or(Some(&manifest.name)),
+        "SealedSecret" => Some(&manifest.name),
+        _ => None,
+    }
 }

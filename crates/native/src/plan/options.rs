@@ -7,6 +7,8 @@ pub struct Options {
     pub is_direct: bool,
     /// Whether the old objects include all StorageClasses of the cluster, which may have none.
     pub has_all_classes: bool,
+    /// Whether the old objects were listed without the Secrets of the release.
+    pub lacks_secrets: bool,
     /// What the plan is for.
     pub scope: Scope,
 }

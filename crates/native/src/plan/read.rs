@@ -12,12 +12,13 @@ pub(super) mod network;
 pub(super) mod normalize;
 pub(super) mod owners;
 pub(crate) mod ownership;
-pub(crate) mod planned_sets;
+pub(super) mod planned_sets;
 pub(super) mod pods;
 pub(super) mod readiness;
 pub(super) mod rollout;
 pub(super) mod scheduling;
 pub(super) mod sets;
+pub(super) mod unlisted;
 pub(super) mod users;
 
 use std::collections::HashMap;

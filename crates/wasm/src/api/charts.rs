@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use rqchart::Renderer;
-use rqchart::internal::chart::ChartExt as _;
+use rqchart::internal::chart::{ChangedDefault, ChartDefaults, ChartExt as _};
 use rqchart::internal::{KeyComments, chart::archive, input, key_comments, link};
 use rqchart_core::internal::CUSTOM;
 use schemars::JsonSchema;
@@ -53,6 +53,8 @@ pub(super) struct OwnChart {
     text: String,
     /// The comments in that file.
     comments: Vec<KeyComments>,
+    /// What to keep for a comparison with a later version.
+    defaults: ChartDefaults,
 }
 
 /// Loads a chart. It replaces one with the same name and version.
@@ -74,7 +76,25 @@ pub(super) fn load(request: &LoadRequest) -> Result<OwnChart, String> {
         values: defaults.into_values(),
         text: text.unwrap_or_default().to_owned(),
         comments: text.map_or_default(key_comments),
+        defaults: ChartDefaults::read(chart),
     };
     RENDERERS.with_borrow_mut(|all| all.insert(Some(loaded.id.clone()), Rc::new(renderer)));
     Ok(loaded)
+}
+
+/// Two versions of a chart, and the user's values.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct DefaultsRequest {
+    /// The defaults of the version that the values were made for.
+    from: ChartDefaults,
+    /// The id of a loaded chart. Null for the built-in one.
+    to: Option<String>,
+    values: Value,
+}
+
+pub(super) fn changed_defaults(
+    DefaultsRequest { from, to, values }: &DefaultsRequest,
+) -> Result<Vec<ChangedDefault>, String> {
+    Ok(ChartDefaults::read(renderer(to.as_deref())?.chart()).changes_since(from, values))
 }

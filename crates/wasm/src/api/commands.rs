@@ -2,6 +2,7 @@
 
 use rqchart::internal::chart::archive;
 use rqchart_core::internal::CHART_KEY;
+use rqchart_core::internal::plan::quoted;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -16,7 +17,7 @@ const FLUX: &str = include_str!("../../../../examples/flux.yaml");
 pub(super) struct Commands {
     /// The command that renders the manifests.
     render: String,
-    /// The arguments of that command.
+    /// The arguments of that command, as `rqchart plan` writes them into its steps.
     arguments: String,
     /// The command that installs or changes the release in a cluster.
     apply: String,
@@ -89,6 +90,9 @@ pub(super) fn commands(input: &Input) -> Result<Commands, String> {
     ];
     let apply = format!("rqchart apply {name} --namespace {namespace}{chart} --values values.yaml");
     let plan = format!("rqchart plan --from-cluster values.yaml --release {name} --namespace {namespace}{chart}");
+    let version = input.release.kube_version.as_deref().map(|it| format!(" --kube-version {}", quoted(it)));
+    let apis: String = input.release.api_versions.iter().flat_map(|api| [" --api-versions ", api]).collect();
+    let arguments = format!("{name} -n {namespace}{}{chart}{apis} -f values.yaml", version.unwrap_or_default());
     Ok(Commands { render, arguments, apply, plan, folder, commands })
 }
 

@@ -1,9 +1,14 @@
 //! Plans for changes of manifests, and the running release that they are for.
 
 use rqchart::Manifest;
+use rqchart::internal::chart::ChartExt as _;
+use rqchart::internal::plan::Comparison;
 use rqchart::internal::{import, objects, plan};
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::internal::plan::{ConsequenceKind, GitOps, Plan, Source, Sources};
+use rqchart_core::internal::plan::{
+    ConsequenceKind, GitOps, KubeContext, Plan, Source, Sources, consequences_for_reading,
+};
+use rqchart_core::release::KubeVersion;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -57,6 +62,15 @@ pub(super) fn read(name: &str, text: &str) -> Result<Vec<Manifest>, String> {
     objects::parse_text(name, text).map_err(|findings| findings.iter().map(message).collect::<Vec<_>>().join("\n"))
 }
 
+/// Parses the output of kubectl. After a wrong name or namespace, that has no objects.
+fn read_cluster(name: &str, text: &str) -> Result<Vec<Manifest>, String> {
+    let objects = if text.trim_start().starts_with("No resources found") { Vec::new() } else { read(name, text)? };
+    if objects.is_empty() && !text.trim().is_empty() {
+        return Err("kubectl found nothing. Check the name and the namespace of the release in its command".to_owned());
+    }
+    Ok(objects)
+}
+
 /// Objects that may be those of a running release.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -101,7 +115,7 @@ struct Derived {
 
 pub(super) fn running(request: &RunningRequest) -> Result<Running, String> {
     let RunningRequest { old, new, release: ReleaseTarget { name, namespace, .. } } = request;
-    let (old, new) = (read("the pasted text", old)?, read("the new manifests", new)?);
+    let (old, new) = (read_cluster("the pasted text", old)?, read("the new manifests", new)?);
     let found = plan::running_releases(&old);
     // Objects of several releases are all compared, so the draft's own release is as good as any.
     let found = found.iter().find(|release| release.name == *name).or(found.first());
@@ -109,6 +123,7 @@ pub(super) fn running(request: &RunningRequest) -> Result<Running, String> {
     let namespace = found.and_then(|release| release.namespace.as_ref()).unwrap_or(namespace).clone();
     let command = plan::get_all_command(&name, &namespace, &new);
     let unseen = plan::unseen_kinds(&old).filter(|_| !request.old.contains(plan::END_OF_OUTPUT));
+    let about_fields = plan::unseen_fields(&old).map(|warning| format!("Warning: {warning}."));
     let imported = import::manifests::convert(&old, Some(&name)).or_else(|_| import::manifests::convert(&old, None));
     let derived = imported.ok().map(|mut imported| {
         imported.notes.extend(unseen.clone());
@@ -121,39 +136,34 @@ pub(super) fn running(request: &RunningRequest) -> Result<Running, String> {
             partial: !imported.differences.is_empty(),
         }
     });
+    let unseen = unseen.into_iter().chain(about_fields).reduce(|one, other| format!("{one} {other}"));
     Ok(Running { name, namespace, command, unseen, derived })
 }
 
 pub(super) fn plan(request: &PlanRequest) -> Result<Planned, String> {
-    let read_all = |name, text| {
-        let objects = read(name, text)?;
-        match plan::missing_objects(&objects).first() {
-            Some(missing) => Err(missing.to_string()),
-            None => Ok(objects),
-        }
-    };
-    let (old, new) = (read_all("the old manifests", &request.old)?, read_all("the new manifests", &request.new)?);
-    if let Some(missing) = plan::missing_sets(&old).first() {
-        return Err(missing.to_string());
-    }
+    let (old, new) = (read_cluster("the old manifests", &request.old)?, read("the new manifests", &request.new)?);
+    let release = request.values.as_ref().map(|values| &values.release);
+    let version = release.and_then(|it| KubeVersion::parse(it.kube_version.as_deref()?));
+    let chart = release.map(ReleaseTarget::renderer).transpose()?.and_then(|it| it.chart().change_from(None));
+    let managers: Vec<_> = kept_sets(&old, &new).into_iter().map(manager).collect();
     let sources = Sources { old: Source::Unknown, new: Source::Rqchart(request.arguments.clone()) };
-    let mut plan = plan::plan(&old, &new, &sources);
-    // The page shows them in the order of the CLI's text.
-    plan.consequences.sort_by_key(|consequence| !consequence.id.is_lost_protection());
+    let outcome = Comparison { old, new: new.clone(), listing: None, version, chart }.plan(|_| sources.clone())?;
+    let script = outcome.script(&KubeContext::default());
+    let mut plan = outcome.plan;
+    plan.consequences = consequences_for_reading(&plan).cloned().collect();
     let lost = plan.consequences.iter().filter(|consequence| consequence.id.is_lost_protection()).count();
     let mut warnings = request.values.as_ref().map(new_warnings).transpose()?.unwrap_or_default();
     if plan.consequences.iter().any(|it| it.id == ConsequenceKind::NewWarning) {
         let reported = rqchart::internal::reported_rules(&new);
         warnings.retain(|warning| !reported.contains(&(warning.code, warning.rule.map(|rule| rule.id))));
     }
-    let sets = kept_sets(&old, &new);
     Ok(Planned {
         markdown: plan::text::markdown(&plan),
-        script: plan::text::script(&plan),
+        script,
         lost,
         warnings: warnings.into_iter().map(PageFinding::from).collect(),
-        can_apply: sets.iter().copied().any(|set| manager(set).is_none()),
-        manager: sets.iter().copied().find_map(manager),
+        can_apply: managers.iter().any(Option::is_none),
+        manager: managers.into_iter().flatten().next(),
         settings: request.values.as_ref().and_then(changed_settings).unwrap_or_default(),
         plan,
     })

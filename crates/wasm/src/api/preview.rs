@@ -7,10 +7,9 @@ use rqchart::values::{Layer, Merged};
 use rqchart::{Document, Manifest, Operation, Rendered, Renderer};
 use rqchart_core::diagnostic::{self, Code, Correction, Finding, Severity};
 use rqchart_core::internal::CUSTOM;
-use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::diagnostic::{Blocker, FindingExt as _};
 use rqchart_core::internal::features::{self, Line};
 use rqchart_core::internal::is_entrance;
-use rqchart_core::internal::rules::elsewhere::INVALID_IMAGE;
 use rqchart_core::internal::rules::exposes_database;
 use rqchart_core::picture::Picture;
 use rqchart_core::summary::Summary;
@@ -62,9 +61,9 @@ pub(super) struct PageFinding {
     /// The correction that the hint proposes.
     #[serde(skip_serializing_if = "Option::is_none")]
     correction: Option<Correction>,
-    /// Whether Kubernetes would refuse an object, as far as rqchart knows its fields.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    is_refusal: bool,
+    /// Set if the warning says that Kubernetes refuses an object, or that a pod starts in no cluster.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    blocker: Option<Blocker>,
     /// The built-in scenario that shows the problem.
     #[serde(skip_serializing_if = "Option::is_none")]
     scenario: Option<&'static str>,
@@ -248,17 +247,13 @@ fn is_same(one: &Finding, other: &Finding) -> bool {
 
 impl From<Finding> for PageFinding {
     fn from(finding: Finding) -> Self {
-        // The API server accepts such an image, but the kubelet refuses it.
-        let is_invalid_image = finding.has_id(INVALID_IMAGE.id);
-        let needs_feature_gate = finding.notes().needs_feature_gate;
         let is_in_chart = |at: &&diagnostic::Location| at.source.starts_with(rqchart::internal::CHART_FILE);
         let at = finding.location.as_ref().filter(|at| !is_in_chart(at));
         let is_for_author = at.is_none();
         Self {
             in_chart: finding.location.as_ref().filter(is_in_chart).map(|at| format!("{}:{}", at.source, at.line)),
             code: finding.code.name(),
-            is_refusal: is_invalid_image
-                || matches!(finding.code, Code::KubernetesField | Code::KubernetesTooOld) && !needs_feature_gate,
+            blocker: finding.notes().blocker,
             severity: match finding.severity {
                 Severity::Warning => Level::Warning,
                 Severity::Error => Level::Error,

@@ -27,7 +27,8 @@ pub(crate) struct PageArgs {
     /// Folder for the site. An earlier site of the same chart in it is replaced; your own files stay
     #[arg(short, long, value_name = "DIR")]
     destination: PathBuf,
-    /// Address of the chart in a registry, or its path. Each visitor's values.yaml names it [default: the address in --chart]
+    /// Address of the chart in a registry, or its path. Each visitor's values.yaml names it. '' means none [default: the address
+    /// in --chart, or that of the earlier site]
     #[arg(long, value_name = "ADDRESS")]
     package: Option<String>,
     #[command(flatten)]
@@ -42,6 +43,7 @@ pub(super) fn run(args: &PageArgs) -> Result<Verdict, Failure> {
         chart = helmignore::apply(&chart, path)?;
     }
     let address = match &args.package {
+        Some(address) if address.is_empty() => None,
         Some(address) => Some(check_package(address, &chart)?),
         None => matches!(source, ChartReference::Registry(_)).then(|| source.to_string()),
     };
@@ -54,7 +56,11 @@ pub(super) fn run(args: &PageArgs) -> Result<Verdict, Failure> {
     let mut site = Site::new(&chart, address);
     if let Some(earlier) = earlier_chart(dir, &chart, &page)? {
         warn_of_reused_version(&earlier, &chart, &archive);
-        site.keep_earlier(&earlier, &fs::read_to_string(dir.join(SITE_FILE)).unwrap_or_default());
+        let replaced = Site::parse(&fs::read_to_string(dir.join(SITE_FILE)).unwrap_or_default());
+        if let (None, None, Some(address)) = (&args.package, &site.package, &replaced.package) {
+            site.package = Some(keep_package(address, &earlier, &chart)?);
+        }
+        site.keep_earlier(&earlier, replaced);
     }
     let files = site.files(&page, &chart, archive);
     output::change_files(dir, |dir| Changes { obsolete: obsolete(dir, &files), files, notes: Vec::new() })?;
@@ -66,14 +72,42 @@ pub(super) fn run(args: &PageArgs) -> Result<Verdict, Failure> {
 fn check_package(address: &str, chart: &Chart) -> Result<String, Failure> {
     let reference = address.parse().map_err(|findings: rqchart::Findings| Failure::findings(&findings))?;
     let version = &chart.info().version;
-    if let ChartReference::Registry(address) = &reference
-        && let Some(other) = address.version().filter(|other| other != version)
-    {
+    if let Some(other) = named_version(&reference, chart).filter(|other| other != version) {
         return Err(Failure::new(format!(
             "--package names the version {other}, but the chart has the version {version}"
         )));
     }
     Ok(reference.to_string())
+}
+
+/// Returns the version in an address, or in the name of an archive such as `shop-1.0.0.tgz`.
+fn named_version(reference: &ChartReference, chart: &Chart) -> Option<String> {
+    let name = match reference {
+        ChartReference::Registry(address) => return address.version().map(str::to_owned),
+        ChartReference::Path(path) => path.file_name()?.to_str()?.strip_suffix(".tgz")?,
+    };
+    let is_version = |text: &&str| {
+        let numbers: Vec<_> = text.trim_start_matches('v').splitn(3, '.').collect();
+        matches!(numbers[..], [major, minor, patch] if [major, minor].iter().all(|it| it.parse::<u64>().is_ok())
+            && patch.starts_with(|first: char| first.is_ascii_digit()))
+    };
+    // The chart's name can look like a version, too.
+    let rest = name.strip_prefix(&chart.info().name).unwrap_or(name);
+    rest.match_indices('-').map(|(at, _)| &rest[at + 1..]).find(is_version).map(str::to_owned)
+}
+
+/// Returns the package of the earlier site, unless it is that of another version.
+fn keep_package(address: &str, earlier: &Chart, chart: &Chart) -> Result<String, Failure> {
+    let (old, new) = (&earlier.info().version, &chart.info().version);
+    let has_no_version =
+        matches!(address.parse(), Ok(ChartReference::Path(_))) && check_package(address, chart).is_ok();
+    if old == new || has_no_version {
+        return check_package(address, chart);
+    }
+    Err(Failure::new(format!(
+        "the site names the package {address}, which has the version {old}. Add --package with the address of {new}, or \
+         --package '' for none"
+    )))
 }
 
 /// Returns the chart of an earlier site in a folder. It is an error if the new site would overwrite other files.

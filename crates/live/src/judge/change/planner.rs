@@ -62,7 +62,7 @@ impl Planner {
     }
 
     pub(super) fn plan(&self, old: &[Manifest], new: &[Manifest], scope: Scope) -> Plan {
-        let options = Options { is_direct: true, has_all_classes: self.has_all_classes, scope };
+        let options = Options { is_direct: true, has_all_classes: self.has_all_classes, scope, ..Options::default() };
         plan_with(old, new, self.version, options, |_| Sources::default())
     }
 

@@ -78,9 +78,13 @@ pub(super) fn convert(
     let differences = plan::differences(&read, &draft.render(&target)?.objects()).iter().flat_map(describe).collect();
     let about_users = has_users.then(|| {
         let name = format!("{}-auth", voters.name);
+        // Helm deletes by its stored manifests, whatever the labels are.
+        let for_helm = format!(" && kubectl annotate secret {name} -n {namespace} helm.sh/resource-policy=keep");
+        let for_helm = if plan::has_helm_mark(voters_in(&read, voters)) { &*for_helm } else { "" };
         format!(
             "The passwords stay in Secret/{name}, and the annotation rqchart/auth-checksum keeps the pods from restarting. So that no tool \
-             deletes that Secret: kubectl label secret {name} -n {namespace} app.kubernetes.io/instance- app.kubernetes.io/managed-by-"
+             deletes that Secret: kubectl label secret {name} -n {namespace} app.kubernetes.io/instance- app.kubernetes.io/managed-by-\
+             {for_helm}"
         )
     });
     let notes = about_users.into_iter().chain(pause::notes(source)).collect();

@@ -1,11 +1,14 @@
 //! Finds what a change needs from Secrets that aren't among the manifests. `rqchart apply` reads those itself.
 
+use std::collections::HashSet;
+
 use rqchart_core::internal::manual::MANUAL;
 use rqchart_core::internal::plan::HasKind as _;
-use rqchart_core::internal::plan::{Concern, ConsequenceKind, Fate, Remedy};
+use rqchart_core::internal::plan::{Concern, ConsequenceKind, Fate, Remedy, quoted};
 
-use crate::objects::used_objects;
 use crate::objects::views::ObjectExt as _;
+use crate::objects::{by_identity, created_secret, used_objects};
+use crate::plan::Scope;
 use crate::plan::compare::Changes;
 use crate::releases::running::scripts_of;
 use crate::{Manifest, generated_secrets};
@@ -20,7 +23,49 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
         "ConfigMap" => incomplete_users(new, changes),
         _ => None,
     };
-    changed.filter_map(|new| Some((new, concern(new)?))).collect()
+    changed.filter_map(|new| Some((new, concern(new)?))).chain(unlisted_secrets(changes)).collect()
+}
+
+/// If nobody has listed the Secrets, each one that the pods keep using may have been among the old manifests.
+fn unlisted_secrets<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)> {
+    let sides = changes.sides;
+    if !sides.options.lacks_secrets || sides.options.scope == Scope::Application || changes.objects.is_empty() {
+        return Vec::new();
+    }
+    let [old, new] = sides.objects();
+    let mut known = HashSet::new();
+    for object in old.iter().chain(new) {
+        let generated = object.annotation(generated_secrets::ANNOTATION).into_iter().flat_map(|it| it.split(','));
+        let names = generated.chain(created_secret(object)).chain(object.is_kind("Secret").then_some(&*object.name));
+        known.extend(names.map(|name| object.identity(None).neighbor("Secret", name)));
+    }
+    let old = by_identity(old);
+    let mut concerns = Vec::new();
+    for workload in new {
+        let id = workload.identity(None);
+        let Some((before, tool)) = old.get(&id).zip(sides.owners.pruning_tool(workload)) else { continue };
+        let used_before = used_objects(before.pod());
+        for (kind, name) in used_objects(workload.pod()) {
+            if kind == "Secret" && used_before.contains(&(kind, name)) && known.insert(id.neighbor(kind, name)) {
+                concerns.push((workload, unlisted_secret(name, workload, &tool)));
+            }
+        }
+    }
+    concerns
+}
+
+fn unlisted_secret(name: &str, workload: &Manifest, tool: &str) -> Concern {
+    let message = format!(
+        "pods use it, and the new manifests don't have it. The old objects have no Secrets, so the plan can't see whether {tool} \
+         has created it. If so, {tool} deletes it"
+    );
+    let namespace = workload.namespace.as_deref().map_or_else(String::new, |it| format!(" -n {}", quoted(it)));
+    let question = format!(
+        "Make sure that Secret/{name} isn't a part of this release in {tool}. If it is, add it to extraObjects. Its labels and \
+         annotations show that: kubectl describe secret {}{namespace}",
+        quoted(name)
+    );
+    Concern::new(ConsequenceKind::StillUsed, format!("Secret/{name}"), message, Remedy::Confirm(question))
 }
 
 /// The generated Secrets that the old pods don't use may not exist.

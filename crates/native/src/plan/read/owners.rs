@@ -25,6 +25,11 @@ impl<'a> Owners<'a> {
         context.gitops = context.gitops.take().or_else(|| gitops(read).filter(|_| read.is_live()));
     }
 
+    /// Returns the [`pruning_tool`] of an object that is in a cluster.
+    pub(crate) fn pruning_tool(&self, manifest: &Manifest) -> Option<String> {
+        pruning_tool(self.0.get(&manifest.identity(None)).filter(|read| read.is_live())?)
+    }
+
     /// Returns the names of an object's other managers. Those of single fields count only if it is applied.
     pub(crate) fn others(&self, manifest: &Manifest, is_applied: bool) -> Option<String> {
         let live = self.0.get(&manifest.identity(None)).filter(|it| gitops(it).is_none() && !has_helm_mark(it))?;
@@ -51,6 +56,11 @@ pub fn helm_release(object: &Manifest) -> Option<HelmRelease> {
 /// Returns whether Helm has installed an object.
 pub fn has_helm_mark(object: &Manifest) -> bool {
     object.annotation("meta.helm.sh/release-name").is_some()
+}
+
+/// Returns the name of the tool that manages an object, and that deletes the objects which are no longer rendered.
+pub(super) fn pruning_tool(object: &Manifest) -> Option<String> {
+    gitops(object).map(|tool| tool.to_string()).or_else(|| has_helm_mark(object).then(|| "Helm".to_owned()))
 }
 
 /// Returns the controller whose marks an object has.

@@ -11,7 +11,7 @@ use crate::releases::running::is_database;
 /// Returns the databases among the old objects, and the new StatefulSets that the cluster lacks.
 ///
 /// Rendered manifests say nothing about a cluster, so they give none. `is_from_cluster` is for a cluster without any old object.
-pub fn planned_sets(old: &[Manifest], new: &[Manifest], is_from_cluster: bool) -> Vec<PlannedSet> {
+pub(in crate::plan) fn planned_sets(old: &[Manifest], new: &[Manifest], is_from_cluster: bool) -> Vec<PlannedSet> {
     let is_set = |object: &&Manifest| object.is_kind("StatefulSet");
     let exists = |set: &Manifest| !set.uid().is_empty();
     if !(is_from_cluster || old.iter().filter(is_set).any(exists)) {

@@ -13,7 +13,7 @@ use crate::findings::with_field;
 use crate::objects::ManifestExt as _;
 use crate::objects::index::Index;
 use crate::objects::workloads::Workloads;
-use crate::objects::{Manifest, are_neighbours};
+use crate::objects::{Manifest, are_neighbours, created_secret};
 use crate::releases::roles::Roles;
 
 /// What to do about an old name.
@@ -122,9 +122,11 @@ impl<'a> Checker<'a> {
         self.findings.push(ObjectFinding::new(manifest, finding(code, "", message)));
     }
 
-    pub(super) fn warning(&mut self, code: Code, manifest: &Manifest, message: &str) {
+    pub(super) fn warning(&mut self, code: Code, manifest: &Manifest, message: &str) -> &mut Finding {
         self.error(code, manifest, message);
-        self.findings.last_mut().expect("it was just added").finding.severity = Severity::Warning;
+        let finding = &mut self.findings.last_mut().expect("it was just added").finding;
+        finding.severity = Severity::Warning;
+        finding
     }
 
     /// Returns whether an object that isn't among the manifests may be in the cluster, which only finished manifests leave
@@ -200,15 +202,5 @@ impl<'a> Checker<'a> {
             Outside::Cluster(cluster) => cluster.needed,
             Outside::Release { .. } => BTreeSet::new(),
         }
-    }
-}
-
-/// Returns the name of the Secret that a controller creates for an object.
-fn created_secret(manifest: &Manifest) -> Option<&str> {
-    match manifest.known_kind() {
-        "Certificate" => manifest.text("/spec/secretName"),
-        "ExternalSecret" => manifest.text("/spec/target/name").or(Some(&manifest.name)),
-        "SealedSecret" => Some(&manifest.name),
-        _ => None,
     }
 }

@@ -1,7 +1,7 @@
 //! Checks the images of containers. The API server accepts any text there, and the pods then wait with `InvalidImageName`.
 
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::internal::diagnostic::FindingExt as _;
+use rqchart_core::internal::diagnostic::{Blocker, FindingExt as _};
 use rqchart_core::internal::rules::elsewhere::INVALID_IMAGE;
 
 use crate::Manifest;
@@ -21,7 +21,9 @@ pub(super) fn check(manifests: &[Manifest]) -> Vec<Finding> {
             let warning = Finding::warning(Code::InvalidManifest, &manifest.path, message).with_hint(
                 "an image looks like ghcr.io/acme/shop:1.2.0. Its tag is only the part after the last colon",
             );
-            findings.push(warning.about(&manifest.kind, &manifest.name).with_rule(&INVALID_IMAGE));
+            findings.push(
+                warning.about(&manifest.kind, &manifest.name).with_rule(&INVALID_IMAGE).blocking(Blocker::Certain),
+            );
         }
     }
     findings

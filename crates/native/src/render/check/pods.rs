@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rqchart_core::diagnostic::Code;
+use rqchart_core::internal::diagnostic::{Blocker, FindingExt as _};
 use rqchart_core::internal::plan::HasKind as _;
 use serde_json::Value;
 
@@ -122,18 +123,21 @@ impl Checker<'_> {
                     it.text("/type").is_none_or(|it| it == "Opaque")
                         && ["data", "stringData", "binaryData"].iter().all(|field| it.object[field].get(key).is_none())
                 };
-                let (message, hint) = match rendered.zip(key) {
+                let (message, hint, blocker) = match rendered.zip(key) {
                     Some((object, key)) if lacks(object, key) => {
-                        (format!("needs the key {key:?}, which the {kind} {name:?} doesn't have"), "correct the key")
+                        let message = format!("needs the key {key:?}, which the {kind} {name:?} doesn't have");
+                        // A hook or a controller can add the key.
+                        (message, "correct the key", Some(Blocker::Probable))
                     }
                     _ if self.is_missing(manifest, kind, name) => (
                         format!("needs a {kind} {name:?} that is not rendered"),
                         "correct the name. If somebody else creates it, take its name from a value",
+                        None,
                     ),
                     _ => continue,
                 };
                 if reported.insert(message.clone()) {
-                    self.warning(Code::DanglingReference, manifest, &message);
+                    self.warning(Code::DanglingReference, manifest, &message).notes_mut().blocker = blocker;
                     self.add_hint(hint);
                 }
             }

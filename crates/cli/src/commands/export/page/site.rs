@@ -1,7 +1,7 @@
 //! The files of an exported site: those of the page, with the chart's package, name and description.
 
 use rqchart::Chart;
-use rqchart::internal::chart::{ChartExt as _, ChartSchemaExt as _};
+use rqchart::internal::chart::{ChartDefaults, ChartExt as _};
 use rqchart::internal::link;
 use rqchart_core::internal::escape_html;
 use serde::{Deserialize, Serialize};
@@ -23,7 +23,7 @@ pub(super) struct Site {
     chart: String,
     /// The value for the key `chart` of a visitor's values.
     #[serde(skip_serializing_if = "Option::is_none")]
-    package: Option<String>,
+    pub(super) package: Option<String>,
     /// The newest comes first.
     earlier: Vec<Version>,
 }
@@ -32,7 +32,8 @@ pub(super) struct Site {
 #[derive(Serialize, Deserialize)]
 struct Version {
     id: String,
-    values: Value,
+    #[serde(flatten)]
+    defaults: ChartDefaults,
 }
 
 impl Site {
@@ -40,10 +41,15 @@ impl Site {
         Self { chart: link::chart_id(chart), package, earlier: Vec::new() }
     }
 
-    /// Takes over the versions of the site that this one replaces: its chart, and those in the text of its [`SITE_FILE`].
-    pub(super) fn keep_earlier(&mut self, replaced: &Chart, text: &str) {
-        let last = Version { id: link::chart_id(replaced), values: replaced.own_defaults() };
-        let mut older = serde_json::from_str::<Self>(text).unwrap_or_default().earlier;
+    /// Reads the text of a [`SITE_FILE`]. A broken one says nothing.
+    pub(super) fn parse(text: &str) -> Self {
+        serde_json::from_str(text).unwrap_or_default()
+    }
+
+    /// Takes over the versions of the site that this one replaces: its chart, and its own earlier ones.
+    pub(super) fn keep_earlier(&mut self, replaced: &Chart, site: Self) {
+        let last = Version { id: link::chart_id(replaced), defaults: ChartDefaults::read(replaced) };
+        let mut older = site.earlier;
         older.retain(|version| version.id != last.id);
         let versions = std::iter::once(last).chain(older);
         self.earlier = versions.filter(|version| version.id != self.chart).take(MAX_EARLIER).collect();
@@ -116,11 +122,11 @@ mod tests {
         let (mut text, mut last) = (String::new(), shop("1.0.0"));
         for version in ["1.1.0", "1.1.0", "1.0.0", "2.0.0"] {
             let mut site = Site::new(&shop(version), None);
-            site.keep_earlier(&last, &text);
+            site.keep_earlier(&last, Site::parse(&text));
             (text, last) = (json!(site).to_string(), shop(version));
         }
-        let version =
-            |number| json!({ "id": format!("shop@{number}"), "values": { "custom": { "tag": format!("v{number}") } } });
-        assert_eq!(text.parse::<Value>().unwrap()["earlier"], json!([version("1.0.0"), version("1.1.0")]));
+        let earlier = &text.parse::<Value>().unwrap()["earlier"];
+        let versions = earlier.as_array().unwrap().iter().map(|it| json!([it["id"], it["values"]["custom"]["tag"]]));
+        assert_eq!(Value::from_iter(versions), json!([["shop@1.0.0", "v1.0.0"], ["shop@1.1.0", "v1.1.0"]]));
     }
 }
