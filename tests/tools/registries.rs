@@ -3,6 +3,7 @@
 //! `$CRANE` and `$DOCKER_REGISTRY` name the registries.
 
 pub mod servers;
+mod site;
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;

@@ -44,6 +44,7 @@ test("the objects take two rows at most, and the search covers no line", async (
   await importChart(page, pack(SHOP));
   await page.getByRole("tab", { name: /^Deployment/, selected: true }).waitFor();
   await page.getByRole("radio", { name: "Production" }).check();
+  await page.getByRole("radio", { name: "To S3" }).check();
   await page.getByRole("tab", { name: /^CronJob/, selected: true }).waitFor();
   assert.equal(await page.locator(".files button").evaluateAll((all) => new Set(all.map((tab) => tab.offsetTop)).size), 2);
   const search = await page.locator(".search-box").boundingBox();

@@ -122,7 +122,7 @@ describe("a list", () => {
   });
 
   test("doesn't take the focus later for an entry that was refused", async (page) => {
-    await importValues(page, "readers: [\n");
+    await importValues(page, "replicas: 3\n---\npaused: false\n");
     await searchField(page).fill("tolerations");
     await page.getByRole("button", { name: "Add to Tolerations", exact: true }).click();
     await page.getByRole("alert").waitFor();

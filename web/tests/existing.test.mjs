@@ -142,7 +142,7 @@ test("Changes and Install have the same prerequisites, also after a reload and f
   await page.getByText("Nothing changes.").waitFor();
   await answer(page, "Yes");
   await answer(page, "To S3");
-  const prerequisites = ["Create what the cluster needs", "Create the users", "Download your values"];
+  const prerequisites = ["Create what the cluster needs", "Download your values"];
   await expectTitles(page.locator(".changes .checklist h2"), [...prerequisites, "Change the running cluster"]);
   await page.getByText("Replace the sample: Bucket").waitFor();
   await screenshot(page, "prerequisites");

@@ -274,7 +274,7 @@ test("the steps for rqchart apply ask about a password until the values have the
   for (const [choice, line] of [
     [page.getByRole("group", { name: "Do clients need a password?" }).getByRole("radio", { name: "No" }), "openTo: namespace"],
     [page.getByRole("button", { name: "No password, only for its namespace" }), "openTo: namespace"],
-    [page.getByRole("button", { name: "Require a password" }), "existingSecret: rqlite-users"],
+    [page.getByRole("button", { name: "Require a password" }), "generate: true"],
   ]) {
     await choice.click();
     await expectCount(step, 0);
