@@ -126,7 +126,7 @@ describe("a link", () => {
       "# Mine\nreplicas: 5\nauth:\n  probePassword: p1\n  memberPassword: p2\n  users:\n    - { username: app, password: s3cret, permissions: [all] }\n",
     );
     await page.getByRole("button", { name: "Share" }).click();
-    await page.getByText("Secrets aren’t included:").waitFor();
+    await page.getByText("The link leaves out these values").waitFor();
     const link = await page.getByRole("textbox", { name: "Link" }).inputValue();
     assert.ok(link.startsWith(`${url}?view=diagram#v=1`));
     const other = await open({ hash: new URL(link).hash });

@@ -64,7 +64,6 @@ for (const [name, device] of Object.entries(DEVICES)) {
 
     await press(page, "Share");
     await expectCount(page.locator(".texts :checked"), 2);
-    await expectCount(page.locator(".texts :disabled"), 1);
     await press(page, "Tick all");
     await expectText(page.locator("dialog .banner"), /must enter: custom.server.password$/);
     await expectNoBarriers(page);
@@ -93,9 +92,11 @@ test("a recipient isn't ready until each omitted value is entered or left, also 
   const other = await open({ isReady: false });
   const tab = other.page;
   await tab.goto(await linkIn(page));
-  await press(tab, "Generate");
+  await expectCount(tab.getByRole("dialog").getByRole("button", { name: "Generate" }), 0);
+  await tab.getByLabel("custom.server.password").fill("yours");
+  await tab.getByLabel("custom.variables.DB_PASS").fill("plum");
   await press(tab, "Use these");
-  await expectValues(tab, /theme: dark[^]*Z: z\n +DB_PASS: "?\w{40}"?\n +A: a/);
+  await expectValues(tab, /theme: dark[^]*Z: z\n +DB_PASS: plum\n +A: a/);
   await linked(tab);
   assert.match(valuesIn(tab.url()).stderr, /missing: .*custom.unused/);
   await tab.reload();

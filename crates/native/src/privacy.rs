@@ -18,10 +18,10 @@ use std::collections::BTreeSet;
 use rqchart_core::internal::CUSTOM;
 use rqchart_core::internal::diagnostic::pointer;
 use rqchart_core::internal::schema::Reference;
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use crate::Chart;
-use crate::chart::ChartSchemaExt as _;
+use crate::chart::{ChartExt as _, ChartSchemaExt as _};
 use crate::values::secrets;
 use names::Meaning;
 use schema::Schema;
@@ -48,7 +48,8 @@ pub(crate) fn find(values: &Value, chart: Option<&Chart>) -> Vec<Private> {
     let own_schema = chart.and_then(|chart| chart.own_schema().ok()).unwrap_or_default();
     let defaults = chart.map(Chart::own_defaults).unwrap_or_default();
     let recognized = secrets::find(values, Reference::built_in()).into_iter().collect();
-    let mut finder = Finder { recognized, found: Vec::new() };
+    let private_keys = comments::private_key_names(chart.and_then(Chart::own_values).unwrap_or_default());
+    let mut finder = Finder { recognized, private_keys, found: Vec::new() };
     let root = Place {
         value: values,
         schema: Schema::BuiltIn(Reference::built_in().root()),
@@ -156,13 +157,15 @@ impl<'a> Place<'a> {
     }
 }
 
-struct Finder {
+struct Finder<'a> {
     /// The secrets that reports hide, too.
     recognized: BTreeSet<String>,
+    /// The last keys of the values in which the chart expects a private key.
+    private_keys: BTreeSet<[&'a str; 2]>,
     found: Vec<Private>,
 }
 
-impl Finder {
+impl Finder<'_> {
     fn visit(&mut self, place: &Place<'_>) {
         if self.is_secret(place) {
             return self.found.push(place.private(true));
@@ -172,7 +175,7 @@ impl Finder {
             _ if place.schema.is_built_in_default(place.value) => false,
             Value::Object(map) => {
                 map.iter().for_each(|(key, value)| self.visit(&place.child(key, value)));
-                place.schema.is_optional_group() && has_only_free_text(map, &place.path, &self.found[start..])
+                false
             }
             Value::Array(items) => {
                 items.iter().enumerate().for_each(|(index, value)| self.visit(&place.item(index, value)));
@@ -197,7 +200,9 @@ impl Finder {
         let is_cleared = matches!(schema, Schema::Own(_))
             && (schema.is_public(value) || place.meaning() == Meaning::Reference)
             && text.is_some_and(|text| !secrets::contains_secret(text));
-        if self.recognized.contains(&place.path) && !is_cleared || text.is_some_and(names::has_private_key) {
+        if self.recognized.contains(&place.path) && !is_cleared
+            || text.is_some_and(|text| has_secret_file(text, &place.path))
+        {
             return true;
         }
         if value.is_object() || value.is_array() {
@@ -205,8 +210,14 @@ impl Finder {
         }
         schema.is_marked()
             || !schema.is_public(value)
-                && (place.has_secret_name() || place.default.as_str().is_some_and(names::has_private_key))
+                && (place.has_secret_name() || self.private_keys.iter().any(|keys| keys[..] == place.names[1..]))
     }
+}
+
+/// Whether a text is a private key, or a configuration file with a line such as `password: x`.
+fn has_secret_file(text: &str, path: &str) -> bool {
+    let is_file = text.contains('\n') && path != "/initSql/text";
+    names::has_private_key(text) || is_file && text.lines().any(comments::has_secret_entry)
 }
 
 /// Whether a value says too little to be a secret.
@@ -224,12 +235,6 @@ fn is_blank(value: &Value) -> bool {
 fn is_public(place: &Place<'_>) -> bool {
     let is_own_number = matches!(place.schema, Schema::Own(_)) && place.value.is_number();
     place.schema.is_public(place.value) || is_own_number && place.meaning() != Meaning::PossibleSecret
-}
-
-/// Whether nothing of a mapping would be left without its free text. An empty `initSql`, for example, is invalid.
-fn has_only_free_text(map: &Map<String, Value>, path: &str, found: &[Private]) -> bool {
-    let mut free = found.iter().filter(|it| !it.is_secret);
-    !map.is_empty() && map.keys().all(|key| free.next().is_some_and(|it| it.path == pointer(path, key)))
 }
 
 #[cfg(test)]

@@ -4,7 +4,6 @@ import { useEffect, useState } from "preact/hooks";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import type { FreeText } from "../engine/types.ts";
-import { formatValue } from "../form/schema.ts";
 import { loadCommand } from "../install/load-command.ts";
 import { chartFlag } from "../state/chart.ts";
 import { hostedChart } from "../state/charts.ts";
@@ -96,7 +95,7 @@ function Texts({ rows }: { rows: readonly FreeText[] }) {
             <label>
               <input type="checkbox" checked={isTicked(row)} onChange={(event) => tick([row], event.currentTarget.checked)} />
               <span>
-                <code>{dotted(row.path)}</code> <span>{typeof row.value === "string" ? formatValue(row.value) : JSON.stringify(row.value)}</span>
+                <code>{dotted(row.path)}</code> <span>{typeof row.value === "string" ? row.value : JSON.stringify(row.value)}</span>
               </span>
             </label>
           </li>

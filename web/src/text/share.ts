@@ -9,7 +9,7 @@ export const share = {
     about: "These texts could contain a password, and everybody who gets the link can read them. Values that look like passwords are always left out.",
     all: "Tick all",
   },
-  omitted: "The link leaves these out, so the recipient must enter:",
+  omitted: "The link leaves out these values, which the recipient must enter:",
   scenario: "The link includes your scenario.",
   running: "The link says that this release runs already, so it offers no commands for a first install.",
   source: {

@@ -66,7 +66,7 @@ fn all_files_are_judged_together() {
     !        cannot read missing.yaml: No such file or directory
     exit 2
     $ rqchart import helm -f typo.yaml,type.yaml
-    ! typo.yaml:1:1: error[unknown-key]: replicaCuont: the official chart has no key "replicaCuont" here
+    ! typo.yaml:1:1: warning[unknown-key]: replicaCuont: the official chart has no key "replicaCuont" here
     !  1 | replicaCuont: 3
     !    | ^^^^^^^^^^^^
     !   hint: did you mean "replicaCount"?

@@ -102,16 +102,15 @@ fn free_text_is_left_out_unless_it_is_chosen() {
     });
     let (shared, texts) = Sharing::default().share(&Target::default(), &values).unwrap();
     assert_eq!(values_of(&shared.link), json!({ "replicas": 5 }));
-    assert_eq!(shared.omitted, ["/extraEnv", "/initSql", "/config"]);
+    assert_eq!(shared.omitted, ["/extraEnv", "/initSql/text", "/config"]);
     assert_eq!((&texts[0].value[0], &texts[0].value[3]["value"]), (&json!({ "name": "SMTP_PASS" }), &json!("b")));
     assert_eq!(shared_with_texts(&values).omitted, [0, 1, 2].map(|index| format!("/extraEnv/{index}/value")));
 }
 
 #[test]
-fn the_presets_fit_a_link() {
-    for (name, text) in crate::chart::presets().filter(|(name, _)| !["gitops", "openshift"].contains(name)) {
-        let omitted = shared(crate::values::file(name, text.as_bytes()).values()).omitted;
-        assert!(omitted.iter().all(|path| path.starts_with("/backup/scheduled/remote/")), "{name}: {omitted:?}");
+fn ordinary_values_fit_a_link() {
+    for (name, text) in crate::chart::examples().filter(|(name, _)| ["production", "s3-backup"].contains(name)) {
+        assert_eq!(shared(crate::values::file(name, text.as_bytes()).values()).omitted, [""; 0], "{name}");
     }
 }
 
@@ -173,7 +172,7 @@ fn invalid_links_are_findings() {
     }
     assert_eq!(values_of("v=1"), json!({}));
     assert_eq!(values_of(&format!("https://example.com/page/#{valid}")), json!({ "replicas": 5 }));
-    assert!(share(&Target::default(), &json!({ "labels": { "a": "x".repeat(2 << 20) } })).is_err());
+    assert!(share(&Target::default(), &json!({ "image": { "pullSecrets": vec!["x".repeat(250); 5_000] } })).is_err());
 }
 
 #[test]

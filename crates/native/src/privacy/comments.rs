@@ -1,4 +1,6 @@
-//! Finds secrets in text that isn't parsed, such as values that are commented out.
+//! Finds secrets in text that isn't parsed, such as values that are commented out, or a configuration file in a value.
+
+use std::collections::BTreeSet;
 
 use super::names::{self, Meaning};
 use crate::values::secrets::contains_secret;
@@ -35,8 +37,28 @@ impl LineReader {
         if block.is_some_and(|(key, rest)| key == "stringData" || is_secret_name(key) && !rest.is_empty()) {
             self.secret_block = self.secret_block.or(Some(indentation));
         }
-        is_continued || has_key || contains_secret(entry) || has_secret_entry(entry)
+        // Examples have `password=…`.
+        is_continued || has_key || contains_secret(&entry.replace('…', "")) || has_secret_entry(entry)
     }
+}
+
+/// Returns the keys of a values file that have a private key as their default or their example, each after its parent.
+pub(super) fn private_key_names(text: &str) -> BTreeSet<[&str; 2]> {
+    let (mut found, mut parents) = (BTreeSet::new(), Vec::<(usize, &str)>::new());
+    for line in text.lines() {
+        let content = line.trim_start_matches([' ', '\t', '#']);
+        let indentation = line.len() - content.len();
+        if let Some((key, _)) = content.trim_start_matches("- ").split_once(':').filter(|(key, _)| !key.contains(' ')) {
+            parents.truncate(parents.partition_point(|(outer, _)| *outer < indentation));
+            parents.push((indentation, key));
+        }
+        if let [.., (_, parent), (_, key)] = parents[..]
+            && names::has_private_key(content)
+        {
+            found.insert([parent, key]);
+        }
+    }
+    found
 }
 
 fn is_secret_name(name: &str) -> bool {
@@ -44,7 +66,7 @@ fn is_secret_name(name: &str) -> bool {
 }
 
 /// Whether a line has an entry such as `password: x`. In a sentence, the value must be the last word.
-fn has_secret_entry(line: &str) -> bool {
+pub(super) fn has_secret_entry(line: &str) -> bool {
     let mut is_secret_variable = false;
     line.split([',', '{', '}', '#']).any(|part| {
         let Some((before, value)) = part.split_once(':') else { return false };
@@ -53,6 +75,6 @@ fn has_secret_entry(line: &str) -> bool {
         let is_secret = is_secret_name(key) || key == "value" && is_secret_variable;
         is_secret_variable = key == "name" && is_secret_name(value);
         let is_sentence = before.contains(' ') && value.contains(' ');
-        is_secret && !is_sentence && !["", "true", "false", "null", "[]"].contains(&value)
+        is_secret && !is_sentence && !value.starts_with('$') && !["", "true", "false", "null", "[]"].contains(&value)
     })
 }

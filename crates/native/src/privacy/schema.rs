@@ -96,11 +96,6 @@ impl<'a> Schema<'a> {
     pub(super) fn is_built_in_default(&self, value: &Value) -> bool {
         matches!(self, Self::BuiltIn(setting) if setting.default() == value)
     }
-
-    /// Whether it is a built-in group of settings that is null unless it is used.
-    pub(super) fn is_optional_group(&self) -> bool {
-        matches!(self, Self::BuiltIn(setting) if setting.is_closed() && setting.default().is_null())
-    }
 }
 
 fn is_marked(schema: &Value) -> bool {

@@ -43,7 +43,47 @@ fn these_settings_are_free_text() {
     collect_free(Reference::built_in().root(), "", &mut found);
     let is_shown = |path: &String| !path.starts_with("readers.") && !path.ends_with("nnotations");
     assert!(found.contains("podAnnotations") && found.contains("ingress.annotations"));
-    insta::assert_snapshot!(found.into_iter().filter(is_shown).collect::<Vec<_>>().join("\n"), @"");
+    insta::assert_snapshot!(found.into_iter().filter(is_shown).collect::<Vec<_>>().join("\n"), @"
+    affinity
+    backup.scheduled.remote.options
+    backup.scheduled.remote.path
+    cdc.endpoint
+    cdc.serviceId
+    cdc.tableFilter
+    extraArgs
+    extraContainers
+    extraEnv.value
+    extraEnv.valueFrom
+    extraInitContainers
+    extraObjects
+    extraObjects.metadata
+    extraVolumeClaimTemplates.spec
+    extraVolumeMounts.subPath
+    extraVolumeMounts.subPathExpr
+    extraVolumes
+    global
+    initSql.text
+    lifecycle.postStart
+    lifecycle.preStop
+    livenessProbe.handler
+    metrics.alerts.alertLabels
+    metrics.alerts.extraRules
+    metrics.alerts.runbookUrl
+    metrics.podMonitor.metricRelabelings
+    metrics.podMonitor.relabelings
+    patches.json.value
+    patches.merge
+    podSecurityContext.appArmorProfile.localhostProfile
+    podSecurityContext.seccompProfile.localhostProfile
+    podSecurityContext.sysctls.value
+    readinessProbe.handler
+    rqlite.http.allowOrigin
+    securityContext.appArmorProfile.localhostProfile
+    securityContext.capabilities.add
+    securityContext.capabilities.drop
+    securityContext.seccompProfile.localhostProfile
+    startupProbe.handler
+    ");
 }
 
 #[test]
@@ -58,7 +98,10 @@ fn only_what_the_schema_knows_is_public() {
             "/extraEnv /extraArgs /podAnnotations/a",
         ),
         ("extraEnv: [{name: STRIPE_KEY, value: a}, {name: B, value: b}]", "/extraEnv /extraEnv/0/value!"),
-        ("{initSql: {text: a}, cdc: {endpoint: 'https://a.test/pear', rowIdsOnly: true}}", "/initSql /cdc/endpoint"),
+        (
+            "{initSql: {text: a}, cdc: {endpoint: 'https://a.test/pear', rowIdsOnly: true}}",
+            "/initSql/text /cdc/endpoint",
+        ),
         ("extraVolumes: [{name: a, secret: {secretName: b, defaultMode: 256, items: [{key: c}]}}]", "/extraVolumes"),
         ("auth: {generat: true, users: [{username: a, password: 1}]}", "/auth/generat /auth/users/0/password!"),
         ("{port: 1, env: {STRIPE_KEY: a, B: b}}", "/port /env /env/STRIPE_KEY!"),
@@ -75,7 +118,11 @@ fn a_chart_says_which_of_its_values_are_secrets() {
         "code": { "anyOf": [marked, { "type": "null" }] }, "logins": marked, "csrfToken": public, "hosts": public,
         "mode": { "oneOf": [{ "const": "a" }] },
     });
-    let chart = chart_with("custom: { token: { lifetime: 1h } }", &json!({ "properties": fields }));
+    let example = "  #   login: |\n  #     -----BEGIN PRIVATE KEY-----\n";
+    let chart = chart_with(
+        &format!("custom:\n  token: {{ lifetime: 1h }}\n  app: {{}}\n{example}"),
+        &json!({ "properties": fields }),
+    );
     for (custom, expected) in [
         ("{port: 1, mode: a, csrfToken: a, hosts: [a], ports: [1], isOn: true, note: ''}", ""),
         (
@@ -84,6 +131,8 @@ fn a_chart_says_which_of_its_values_are_secrets() {
         ),
         ("{code: 1, logins: {a: b}, adminPin: 1, tls: {key: a}}", "/code! /logins/a! /adminPin! /tls/key!"),
         ("{csrfToken: 'x://a:b@c', secrets: {a: b}, apiKeys: [a]}", "/csrfToken! /secrets/a! /apiKeys/0!"),
+        ("{app: {login: a}, login: a}", "/app/login! /login"),
+        (r#"{one: "a: b\npassword: c", two: "a: b\npassword: $C"}"#, "/one! /two"),
         ("{token: {lifetime: 2h}, args: [--password, a]}", "/token/lifetime /args /args/1!"),
     ] {
         assert_eq!(private(&format!("custom: {custom}"), Some(&chart)).replace("/custom", ""), expected, "{custom}");
@@ -112,7 +161,7 @@ fn concealing_keeps_comments_and_layout() {
         ("a:\n- token: pear\n  pw: pear\n  b: 1 # c\n  d: 2\n", "a:\n- b: 1 # c\n  d: 2\n", "/a/0/token /a/0/pw"),
         ("extraArgs: [-password=pear, -a, -token=pear] # b", "extraArgs: [-a] # b", "/extraArgs/0 /extraArgs/2"),
         (r#"{"a": {"token": "pear"}, "b": 1, "pw": "pear"}"#, r#"{"a": {}, "b": 1}"#, "/a/token /pw"),
-        ("a: |\n  -----BEGIN PRIVATE KEY-----\n  pear\n# b\nc: 1\n", "# b\nc: 1\n", "/a"),
+        ("a: |\n  -----BEGIN PRIVATE KEY-----\n  pear\n  -----END PRIVATE KEY-----\n# b\nc: 1\n", "# b\nc: 1\n", "/a"),
         (
             "extraObjects:\n- kind: Secret # a\n  stringData:\n    b: pear\n",
             "extraObjects:\n- kind: Secret # a\n",

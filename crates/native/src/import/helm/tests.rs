@@ -263,7 +263,8 @@ fn a_chart_can_keep_its_image() {
     let merged = values::file("old.yaml", b"image: {repository: ghcr.io/acme/shop, tag: 1.0.0, pullPolicy: Always}");
     let imported = convert_with(&merged, Options { release: None, keeps_image: true }).unwrap();
     assert_eq!(read(&imported.values("COMMAND")), official_defaults());
-    assert!(matches!(&imported.differences()[..], [loss] if loss.starts_with("image = ")), "{imported:?}");
+    let losses = imported.differences();
+    assert!(losses[0].starts_with("image = ") && !losses.iter().any(|it| it.starts_with("image.")), "{losses:?}");
 }
 
 fn passwords(texts: [&str; 3]) -> PodPasswords {
