@@ -61,6 +61,7 @@ for (const [name, device] of Object.entries(DEVICES)) {
     await screenshot(other.page, `defaults-${name}`);
     await note.getByText("10 more changes").click();
     await expectText(note, /The default of custom.theme has changed from light to dark/);
+    if (name === "phone") assert.ok(await note.locator(".chart-changes").evaluate((list) => list.scrollHeight <= list.clientHeight), "the list is cut");
     await expectNoBarriers(other.page);
     await screenshot(other.page, `defaults-open-${name}`);
     await other.close();

@@ -245,8 +245,8 @@ for (const [values, ...tasks] of [
   [{ custom: { ingress: { enabled: true, backend: "db" } } }, password("Ingress bookkeepings-web")],
   [{ custom: { ingress: { enabled: true, hosts: ["bookkeepings-client.company.test"] } } }],
   [{ custom: { replicas: "two" } }, "Correct: custom.replicas"],
-  [{ affinity: { podAffinty: {} } }, "Correct: affinity.podAffinty"],
-  [{ patches: [{ kind: "StatefulSet", merge: { spec: { minReadySecond: 1 } } }] }, "Correct: patches[0]"],
+  [{ affinity: { podAffinty: {} } }, 'affinity.podAffinty: Kubernetes has no field "podAffinty" here. Are you sure?'],
+  [{ patches: [{ kind: "StatefulSet", merge: { spec: { minReadySeconds: "a" } } }] }, "Correct: patches[0]"],
 ]) {
   it(`${JSON.stringify(values)} is ${tasks.length === 0 ? "ready after all checks" : "never ready"}`, { skip }, async () => {
     await open(JSON.stringify({ ...values, custom: { ...values.custom, adminPassword: "mine", env: [] } }));
