@@ -158,7 +158,7 @@ test("lists get a form, pasted YAML becomes a list, and a commented key can be s
     resources: '\n    limits:\n      memory: "1Gi"',
     args: '\n    - "8"',
     tolerations: "\n    - key: b\n      operator: Exists",
-    env: "\n    - name: TOKEN\n      value: pear",
+    env: "\n    - { name: TOKEN, value: pear }",
     github: "\n    key: |\n      a\n      b",
   };
   await expectValues(page, `formation: parallel\ncustom:\n${Object.entries(custom).map(([key, text]) => `  ${key}:${text}\n`).join("")}`);

@@ -324,7 +324,7 @@ describe("a worker's queue", () => {
 describe("the page's folders", () => {
   /** A file may import from its own folder and from earlier ones. docs/architecture.md describes them. */
   const ORDER = [
-    "engine", "state", "ui", "diagram", "form", "steps", "changes", "install", "manifests", "start", "share", "editor", "simulate", "offline", "shell",
+    "engine", "text", "state", "ui", "diagram", "form", "steps", "changes", "install", "manifests", "start", "share", "editor", "simulate", "offline", "shell",
   ];
 
   it("import in one direction", () => {
