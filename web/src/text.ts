@@ -1,11 +1,14 @@
 // The texts of the page. What settings mean, findings, summaries and commands come from the engine.
-import type { Backup, Entrance, PlanVerdict, Standing, Workload } from "./engine/types.ts";
+import type { Backup, Entrance, OwnChart, PlanVerdict, ReleaseTarget, Standing, Workload } from "./engine/types.ts";
 import { chart } from "./text/chart.ts";
 import { install } from "./text/install.ts";
 import { missingValues, share } from "./text/share.ts";
 import { simulate } from "./text/simulate.ts";
 import { start } from "./text/start.ts";
 import { chartTitle, plural, REPOSITORY } from "./text/words.ts";
+
+type ReleaseName = Pick<ReleaseTarget, "name" | "namespace">;
+const named = ({ name, namespace }: ReleaseName): string => `${name} in ${namespace}`;
 
 const workloadSize = ({ kind, replicas }: Workload): string => (typeof replicas === "number" ? `${kind}, ${plural(replicas, "pod", "pods")}` : kind);
 
@@ -132,12 +135,14 @@ export const TEXT = {
     none: "Empty: all settings have their defaults.",
     defaults: "Defaults",
     defaultsAbout: "Three voters, each with its own volume.",
-    previous: "Previous values",
-    previousAbout: "Your values before you opened a link.",
+    previous: (release: ReleaseName): string => `Previous values of ${named(release)}`,
+    previousAbout: "Your work before you opened a link or another release.",
+    restored: (release: ReleaseName): string => `Your work on ${named(release)} is open again.`,
+    discard: "Discard",
     clear: "Delete stored data",
     clearNow: "Delete now: this can’t be undone",
     clearAbout:
-      "This browser stores your values with their passwords, your scenarios and imported files. Everyone who uses this browser can read them. Other open tabs keep their copy until you close them.",
+      "This browser stores your values, your scenarios and imported files. Everyone who uses this browser can read them. New passwords stay in their tab. Other open tabs keep their copy until you close them.",
   },
   findings: {
     title: "Findings",
@@ -173,9 +178,10 @@ export const TEXT = {
     empty: (field: string): string => `Fill in: ${field}`,
     wrong: (field: string, line: number | null): string => `Correct: ${field || (line === null ? "the release" : `values.yaml, line ${line}`)}`,
     sample: (field: string): string => `Replace the sample: ${field}`,
-    omitted: (field: string): string => `Enter what the link leaves out: ${field}`,
+    omitted: (field: string, isFromLink: boolean): string => `Enter what ${isFromLink ? "the link leaves out" : "has stayed in another tab"}: ${field}`,
+    incomplete: "The last changes had a syntax error, so they have stayed in their tab. Is this earlier version the right one?",
     thrown: (sentence: string): string => `The chart says: ${sentence}`,
-    misplaced: "Say what the imported values are for",
+    misplaced: "Say whether the new keys are for the database",
     otherChart: "Add the package that the values name",
     password: (entrance: string): string => `Require a password: ${entrance || "the chart"} exposes the database`,
     amount: "Enter the size of your database",
@@ -210,9 +216,11 @@ export const TEXT = {
     }),
   },
   importQuestion: {
-    question: "Do the imported values belong to a cluster that runs already?",
+    ofImport: "Do the imported values belong to a cluster that runs already?",
+    ofRelease: (release: ReleaseName): string => `Does the release ${named(release)} run already?`,
     yes: "Yes, it runs",
     no: "No, it is new",
+    move: (from: ReleaseName): string => `Move the rows of ${named(from)} to it`,
     first: "Answer the question at the top of the page first. The steps for a new cluster can lose the data of one that runs.",
     title: "Which release is it?",
     about: "Values don’t name their release, and a wrong name would install a second cluster. This command shows the name in the column INSTANCE:",
@@ -224,13 +232,14 @@ export const TEXT = {
   },
   misplaced: {
     question: (name: string, keys: readonly string[]): string =>
-      `These look like values of ${name}, because of ${keys.slice(0, 3).map((key) => `\`${key}\``).join(" and ")}. Its values belong below \`custom\`: at the top level, they are settings of the database.`,
+      `${keys.length === 1 ? "Is" : "Are"} ${keys.slice(0, 5).map((key) => `\`${key}\``).join(", ")}${keys.length > 5 ? ` and ${plural(keys.length - 5, "other key", "other keys")}` : ""} meant for ${name}? Its values belong below \`custom\`: at the top level, they are settings of the database.`,
     move: "Move them below custom",
     keep: "They are for the database",
   },
+  otherVersion: (used: OwnChart, hosted: OwnChart): string => `Your values use ${used.name} ${used.version}, and this site has ${hosted.version}.`,
   clusterBar: {
     label: "Verdict",
-    running: (name: string): string => `The release ${name} runs already.`,
+    running: ({ name, namespace }: ReleaseName): string => `The release ${name} runs already in ${namespace}.`,
     pasted: "Compared with the pasted cluster:",
     byValues: " from your import",
     show: "Review",
@@ -396,6 +405,8 @@ export const TEXT = {
     found: (name: string, namespace: string): string => `This is the release ${name} in the namespace ${namespace}. Changes shows what your values do to it.`,
     taken: (name: string, namespace: string, isPartial: boolean): string =>
       `The form has the settings of your cluster, as the release ${name} in the namespace ${namespace}.${isPartial ? " The comments in values.yaml list what it lacks." : ""}`,
+    other: (pasted: ReleaseName, own: ReleaseName): string => `This is the release ${named(pasted)}. Your values were for ${named(own)}, so they are now under Examples.`,
+    endMove: "Start without the old rows",
     kept: "The form still has your own values. Settings that only the cluster has would be removed.",
     useCommand: "The command below prints them.",
     take: "Start from the cluster’s settings",
@@ -406,7 +417,7 @@ export const TEXT = {
   importing: {
     title: "Import values or a chart",
     about: "Paste a values.yaml, or the output of helm get values or kubectl get -o yaml. Values of the official Helm chart are converted, also in a HelmRelease or an Application. You can also drop a file anywhere on the page.",
-    stored: "This browser stores imported values, including passwords, until you delete them under Examples.",
+    stored: "This browser stores imported values until you delete them under Examples. Their passwords stay in this tab.",
     paste: "Text",
     choose: "Choose a file",
     use: "Use these values",

@@ -1,8 +1,7 @@
 // The change of the running cluster: its effects, and the steps for the user's tool. Changes and Install show the same.
 import type { ComponentChildren } from "preact";
-import { hasPastedManifests } from "../state/comparison.ts";
 import { release } from "../state/draft.ts";
-import { existingValues, isRunning, isStateKnown, runningChart } from "../state/existing.ts";
+import { existingValues, hasPastedManifests, isRunning, isStateKnown, runningChart } from "../state/existing.ts";
 import { changingTool, hasChoice, manager, method } from "../state/method.ts";
 import { changesNothing, planning, verdict } from "../state/plan.ts";
 import { isGitOps } from "../state/tool.ts";

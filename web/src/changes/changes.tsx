@@ -6,9 +6,8 @@ import type { Difference, DocumentDifference, Line, SettingEffect } from "../eng
 import { titleOf } from "../form/schema.ts";
 import { about } from "../state/about.ts";
 import { hasChart } from "../state/charts.ts";
-import { hasPastedManifests, imported, isFromNewCluster, usedExample } from "../state/comparison.ts";
-import { type Draft, NEW_CLUSTER } from "../state/draft.ts";
-import { comparesWithCluster, mayRun } from "../state/existing.ts";
+import { type Draft, NEW_CLUSTER, origin } from "../state/draft.ts";
+import { comparesWithCluster, compareWithCluster, hasPastedManifests, mayRun } from "../state/existing.ts";
 import { dotted } from "../state/json.ts";
 import { changesNothing, makePlan, type PlannedChange, verdict } from "../state/plan.ts";
 import { errors } from "../state/results.ts";
@@ -19,6 +18,7 @@ import { TEXT } from "../text.ts";
 import { notes } from "../text/notes.ts";
 import { useAnswer } from "../ui/use-answer.ts";
 import { ClusterChange } from "./change.tsx";
+import { isFromNewCluster } from "./open.ts";
 import { isOtherChart, OtherChartNote } from "./other-chart.tsx";
 import { CopyPlan, PlanSteps, PlanView } from "./plan.tsx";
 import { PastedNotes, RunningCluster } from "./running.tsx";
@@ -40,7 +40,8 @@ const selectedSource = signal<string | null>(null);
 
 function listSources(): Source[] {
   const sources = [DEFAULTS, NEW];
-  if (imported.value !== null) sources.push({ id: "imported", title: TEXT.changes.imported(imported.value.name), text: imported.value.text, chart: imported.value.chart });
+  const { kind, name: file = TEXT.share.link, ...imported } = origin.value;
+  if (kind === "file" || kind === "link") sources.push({ id: kind, title: TEXT.changes.imported(file), ...imported });
   for (const { name, text } of about.value?.examples ?? []) sources.push({ id: `example ${name}`, title: titleOf(name), text });
   return sources;
 }
@@ -56,14 +57,7 @@ export function Changes() {
         <div class="segments">
           {[false, true].map((running) => (
             <label key={String(running)}>
-              <input
-                type="radio"
-                name="compare"
-                checked={isRunning === running}
-                onChange={() => {
-                  comparesWithCluster.value = running;
-                }}
-              />
+              <input type="radio" name="compare" checked={isRunning === running} onChange={() => compareWithCluster(running)} />
               <span>{running ? TEXT.changes.running : TEXT.changes.values}</span>
             </label>
           ))}
@@ -86,10 +80,10 @@ const ChangesOfCluster = () => (
 
 function ChangesOfValues() {
   const sources = listSources();
-  const example = sources.find((source) => source.text === usedExample.value);
+  const example = sources.find((source) => origin.value.kind === "example" && source.text === origin.value.text);
   // The values of a link are the result of somebody's changes, and no start for them.
-  const file = sources.find(({ id }) => id === "imported" && imported.value?.name !== TEXT.share.link);
-  const source = sources.find(({ id }) => id === selectedSource.value) ?? example ?? file ?? (isFromNewCluster.value ? NEW : DEFAULTS);
+  const file = sources.find(({ id }) => id === "file");
+  const source = sources.find(({ id }) => id === selectedSource.value) ?? example ?? file ?? (isFromNewCluster() ? NEW : DEFAULTS);
   return (
     <>
       <label class="labelled-select">

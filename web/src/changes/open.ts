@@ -1,82 +1,97 @@
 // Opens a running cluster, whose objects the user pastes.
 import { batch, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
-import type { Derived, Running } from "../engine/types.ts";
-import { isFromNewCluster, pastedManifests } from "../state/comparison.ts";
-import { draft, isBlank, release, replaceDraft, setRelease } from "../state/draft.ts";
+import { messageOf } from "../engine/errors.ts";
+import { changeWork, draft, origin, release, replacements, replaceWork, withRelease, work } from "../state/draft.ts";
 import { edit } from "../state/edits.ts";
-import { answerRunning, comparesWithCluster, isRunning, move, setRunning, setRunningValues, startMove } from "../state/existing.ts";
+import { cluster, compareWithCluster, hasPastedManifests, isRunning, move } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
+import { keepWork } from "../state/previous.ts";
+import { onChange } from "../state/store.ts";
 import { showResult } from "../state/views.ts";
+import { type Cluster, isBlank, isSameRelease, NEW_CLUSTER, newWork, type Objects, type ReleaseName, withoutObjects } from "../state/work.ts";
 import { TEXT } from "../text.ts";
 
-/** The values of the pasted cluster, while the draft has others that the user may want to keep. */
-export const offered = signal<Derived | null>(null);
-/** What the pasted text may lack. */
-export const unseen = signal<string | null>(null);
-/** The text that was last taken from a cluster. Unless it was edited, it isn't the user's work. */
-let taken = "";
+/** A pasted text that the work doesn't have: it is still being read, or it can't be used. */
+export const unread = signal<{ text: string; failure: string | null } | null>(null);
+onChange(replacements, () => {
+  if (unread.peek()?.failure !== null) unread.value = null;
+});
 
-/** Replaces the draft by the values of the pasted cluster. */
-export function take(derived: Derived): void {
-  const { text, values, name, namespace, own, partial } = derived;
-  batch(() => {
-    replaceDraft({ text, release: { ...release.peek(), name, namespace } });
-    if (own) {
-      setRunning(true);
-      setRunningValues(values, { isInDraft: true });
-    } else {
-      startMove(derived);
-    }
-  });
-  [taken, offered.value] = [text, null];
-  notify(TEXT.running.taken(name, namespace, partial));
+/** Replaces the work by the values that the pasted objects stand for, or by empty ones. */
+export function take(objects: Objects, derived = objects.derived): void {
+  const { name, namespace } = derived ?? objects.release;
+  const known: Cluster = derived?.own === false ? { kind: "move", values: derived.values, secretNames: [], secrets: "", objects } : { kind: "pasted", objects };
+  replaceWork(newWork({ ...withRelease({ name, namespace }), text: derived?.text ?? "" }, { kind: derived === null ? "page" : "cluster" }, { cluster: known }));
+  notify(derived === null ? TEXT.running.found(name, namespace) : TEXT.running.taken(name, namespace, derived.partial));
 }
 
-/** Keeps the draft's values, and takes over only the release of the pasted cluster. */
-function offer({ name, namespace, derived }: Running, objects: string): void {
-  offered.value = derived ?? null;
-  withdrawFormation(objects);
-  if (move.peek() !== null && derived?.own !== true) {
+/** Keeps the draft's values, and takes over only the release of the pasted objects. */
+function compareWith(objects: Objects): void {
+  const [{ name, namespace }, moving] = [objects.release, move.peek()];
+  if (moving !== null && objects.derived?.own !== true) {
     // The new release runs beside the old one, so it keeps its own name.
-    setRelease({ namespace }, "");
+    changeWork({ draft: withRelease({ namespace }), cluster: { ...moving, objects } }, { field: "objects" });
     notify(TEXT.running.foundOld(namespace));
     return;
   }
-  batch(() => {
-    setRelease({ name, namespace }, "");
-    answerRunning(true);
-    setRunningValues(derived?.values ?? null, { isInDraft: false });
-  });
+  withdrawFormation(objects.text);
+  changeWork({ draft: withRelease({ name, namespace }), cluster: { kind: "pasted", objects } }, { field: "objects" });
   notify(TEXT.running.found(name, namespace));
 }
 
+/** Whether the values have grown from the page's new cluster, and still have its formation. */
+export const isFromNewCluster = (): boolean => origin.value.kind === "page" && draft.value.text.startsWith(NEW_CLUSTER.text);
+
 /** Removes the formation that the page has set for a new cluster, if the pasted cluster is ordered. */
 function withdrawFormation(objects: string): void {
-  const isProposed = isFromNewCluster.peek() && !isRunning.peek();
-  if (isProposed && /podManagementPolicy\W+OrderedReady/.test(objects)) edit({ path: "/formation", value: undefined });
+  const isProposed = isFromNewCluster() && !isRunning.peek();
+  if (isProposed && /podManagementPolicy\W+OrderedReady/.test(objects)) edit({ path: "/formation", value: undefined, undoStep: "objects" });
+}
+
+/** Returns the release that the values are known to belong to. */
+function ownerOfValues(): ReleaseName | undefined {
+  const known = cluster.peek();
+  return known.kind === "pasted" ? known.objects.release : "release" in known ? known.release : undefined;
+}
+
+function open(objects: Objects): void {
+  const [{ text }, from, owner] = [draft.peek(), origin.peek(), ownerOfValues()];
+  const isOwnWork = !isBlank(text) && !(from.kind === "cluster" && text.trim() === from.text.trim());
+  // Derived values would have the objects of a chart of the user's own a second time.
+  const derived = release.peek().chart === undefined ? objects.derived : null;
+  if (owner !== undefined && !isSameRelease(owner, objects.release)) {
+    if (isOwnWork) keepWork();
+    take(objects, derived);
+    if (isOwnWork) notify(TEXT.running.other(objects.release, owner));
+  } else if (!isOwnWork && derived !== null) {
+    take(objects);
+  } else {
+    compareWith(objects);
+  }
 }
 
 /** Shows where to paste a running cluster. */
 export function showRunningCluster(): void {
-  comparesWithCluster.value = true;
+  compareWithCluster(true);
   showResult("changes");
 }
 
-/** Compares the draft with pasted objects, and takes over their release. Their values fill an empty draft. */
-export async function openRunning(old: string): Promise<void> {
-  pastedManifests.value = old;
+function forgetObjects(): void {
+  if (hasPastedManifests.peek()) changeWork({ cluster: withoutObjects(work.peek()) }, { field: "objects" });
+  compareWithCluster(true);
+}
+
+/** Compares the draft with pasted objects, and takes over their release. Their values replace an empty draft, and that of another release. */
+export async function openRunning(text: string): Promise<void> {
   showRunningCluster();
-  [offered.value, unseen.value] = [null, null];
-  try {
-    const running = await ask("running", { old, new: "", release: release.peek() });
-    if (pastedManifests.peek() !== old) return;
-    unseen.value = running.unseen ?? null;
-    const { text } = draft.peek();
-    // Derived values would have the objects of a chart of the user's own a second time.
-    if (running.derived && release.peek().chart === undefined && (isBlank(text) || text.trim() === taken.trim())) take(running.derived);
-    else offer(running, old);
-  } catch {
-    // The tab shows why the text can't be read.
-  }
+  const reading = { text, failure: null };
+  unread.value = reading;
+  const answer = text.trim() === "" ? null : await ask("running", { old: text, new: "", release: release.peek() }).catch(messageOf);
+  if (unread.peek() !== reading) return;
+  batch(() => {
+    unread.value = typeof answer === "string" ? { text, failure: answer } : null;
+    if (answer === null || typeof answer === "string") forgetObjects();
+    else open({ release: { name: answer.name, namespace: answer.namespace }, text, unseen: answer.unseen ?? null, derived: answer.derived ?? null });
+  });
 }

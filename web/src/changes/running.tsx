@@ -1,13 +1,12 @@
 // The comparison with a running cluster, whose objects the user pastes.
 import { ask } from "../engine/client.ts";
 import { manifestsOf } from "../state/answers.ts";
-import { pastedManifests } from "../state/comparison.ts";
-import { type Draft, draft, release } from "../state/draft.ts";
-import { move, needsPastedManifests } from "../state/existing.ts";
+import { type Draft, draft, origin, release } from "../state/draft.ts";
+import { move, needsPastedManifests, pastedObjects } from "../state/existing.ts";
 import { TEXT } from "../text.ts";
 import { Snippet } from "../ui/snippet.tsx";
 import { useAnswer } from "../ui/use-answer.ts";
-import { offered, openRunning, take, unseen } from "./open.ts";
+import { openRunning, take, unread } from "./open.ts";
 
 /** Returns the command that prints the objects of a draft's release. */
 async function commandFor(now: Draft): Promise<string> {
@@ -17,7 +16,8 @@ async function commandFor(now: Draft): Promise<string> {
 
 export function RunningCluster() {
   const { answer: command = "" } = useAnswer(commandFor);
-  const pasted = pastedManifests.value;
+  const [objects, failure] = [pastedObjects.value, unread.value?.failure ?? null];
+  const pasted = unread.value?.text ?? objects?.text ?? "";
   const isMove = move.value !== null;
   return (
     <section class="running">
@@ -27,32 +27,30 @@ export function RunningCluster() {
       <Snippet label={TEXT.running.run} text={isMove ? `helm get manifest OLD-RELEASE --namespace ${release.value.namespace}` : command} />
       <label class="stack">
         {TEXT.running.paste}
-        <textarea
-          rows={pasted === "" ? 6 : 3}
-          spellcheck={false}
-          value={pasted}
-          onInput={(event) => {
-            const { value } = event.currentTarget;
-            if (pasted === "" && value.trim() !== "") void openRunning(value);
-            else [pastedManifests.value, offered.value] = [value, null];
-          }}
-        />
+        <textarea rows={pasted === "" ? 6 : 3} spellcheck={false} value={pasted} onInput={(event) => void openRunning(event.currentTarget.value)} />
       </label>
+      {failure !== null && (
+        <p class="banner error" role="alert">
+          {TEXT.plan.failed} {failure}
+        </p>
+      )}
     </section>
   );
 }
 
 /** The warnings about the pasted objects, which come before their plan. */
 export function PastedNotes() {
-  const [pasted, derived, isMove] = [pastedManifests.value, offered.value, move.value !== null];
+  const objects = pastedObjects.value;
+  if (objects === null) return null;
+  const isOffered = objects.derived !== null && objects.derived.text !== origin.value.text && move.value === null;
   return (
     <section class="running">
-      {pasted !== "" && unseen.value !== null && <p class="banner warning">{unseen.value} {TEXT.running.useCommand}</p>}
-      {pasted !== "" && draft.value.text.trim() === "" && <p class="banner warning">{TEXT.running.noValues}</p>}
-      {derived !== null && (derived.own || !isMove) && (
+      {objects.unseen !== null && <p class="banner warning">{objects.unseen} {TEXT.running.useCommand}</p>}
+      {draft.value.text.trim() === "" && <p class="banner warning">{TEXT.running.noValues}</p>}
+      {isOffered && (
         <p class="banner warning">
           {TEXT.running.kept}{" "}
-          <button type="button" onClick={() => take(derived)}>
+          <button type="button" onClick={() => take(objects)}>
             {TEXT.running.take}
           </button>
         </p>

@@ -1,25 +1,19 @@
 // The chart's examples, which the user can start from, and the button that deletes what the browser has stored.
 import { computed } from "@preact/signals";
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Example } from "../engine/types.ts";
 import { about } from "../state/about.ts";
-import { usedExample } from "../state/comparison.ts";
-import { draft, replaceDraft, text } from "../state/draft.ts";
+import { draft, replaceWork, text, work } from "../state/draft.ts";
 import { notify } from "../state/notice.ts";
+import { discard, otherWorks, restorePrevious } from "../state/previous.ts";
 import { clearStorage } from "../state/store.ts";
-import { replacedDraft } from "../state/visits.ts";
+import { newWork, succeeding, type Work } from "../state/work.ts";
 import { TEXT } from "../text.ts";
 import { titleOf } from "./schema.ts";
 import "./examples.css";
 
-const examples = computed<readonly Omit<Example, "values">[]>(() => {
-  const previous = replacedDraft.value;
-  return [
-    { name: TEXT.examples.defaults, about: TEXT.examples.defaultsAbout, text: "" },
-    ...(previous === null ? [] : [{ name: TEXT.examples.previous, about: TEXT.examples.previousAbout, text: previous.text }]),
-    ...(about.value?.examples ?? []),
-  ];
-});
+const examples = computed<readonly Omit<Example, "values">[]>(() => [{ name: TEXT.examples.defaults, about: TEXT.examples.defaultsAbout, text: "" }, ...(about.value?.examples ?? [])]);
 /** The text of the example that is open. A computed value, so that typing any other text doesn't draw the list again. */
 const openExample = computed(() => examples.value.find((example) => example.text === text.value)?.text);
 
@@ -28,6 +22,9 @@ export function Examples() {
     <>
       <p class="about">{TEXT.examples.hint}</p>
       <ul>
+        {otherWorks.value.map(([key, previous]) => (
+          <PreviousItem key={key} id={key} previous={previous} />
+        ))}
         {examples.value.map((example) => (
           <ExampleItem key={example.name} example={example} />
         ))}
@@ -40,24 +37,43 @@ export function Examples() {
 function ExampleItem({ example }: { example: Omit<Example, "values"> }) {
   const title = titleOf(example.name);
   const use = (): void => {
-    replaceDraft({ text: example.text });
-    usedExample.value = example.text;
+    const { release } = draft.peek();
+    replaceWork(succeeding(work.peek(), newWork({ release, text: example.text }, { kind: "example" }, { data: work.peek().data })));
     notify(TEXT.examples.used(title), draft.peek());
   };
+  return <Item title={title} about={example.about} values={example.text} use={use} />;
+}
+
+const Item = ({ title, about: purpose, values, use, children }: { title: string; about: string; values: string; use: () => void; children?: ComponentChildren }) => (
+  <li class={openExample.value === values ? "example open" : "example"}>
+    <div class="example-head">
+      <strong>{title}</strong>
+      <button type="button" onClick={use}>
+        {TEXT.examples.use(title)}
+      </button>
+    </div>
+    <p class="about">
+      {purpose} {children}
+    </p>
+    <details>
+      <summary>{TEXT.examples.values}</summary>
+      <pre tabIndex={0}>{values === "" ? TEXT.examples.none : values}</pre>
+    </details>
+  </li>
+);
+
+function PreviousItem({ id, previous }: { id: string; previous: Work }) {
+  const title = TEXT.examples.previous(previous.draft.release);
+  const use = (): void => {
+    restorePrevious(id, previous);
+    notify(TEXT.examples.restored(previous.draft.release), draft.peek());
+  };
   return (
-    <li class={openExample.value === example.text ? "example open" : "example"}>
-      <div class="example-head">
-        <strong>{title}</strong>
-        <button type="button" onClick={use}>
-          {TEXT.examples.use(title)}
-        </button>
-      </div>
-      <p class="about">{example.about}</p>
-      <details>
-        <summary>{TEXT.examples.values}</summary>
-        <pre tabIndex={0}>{example.text === "" ? TEXT.examples.none : example.text}</pre>
-      </details>
-    </li>
+    <Item title={title} about={TEXT.examples.previousAbout} values={previous.draft.text} use={use}>
+      <button type="button" class="quiet" aria-label={`${TEXT.examples.discard}: ${title}`} onClick={() => discard(id)}>
+        {TEXT.examples.discard}
+      </button>
+    </Item>
   );
 }
 

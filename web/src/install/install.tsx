@@ -4,7 +4,7 @@ import { ClusterChange } from "../changes/change.tsx";
 import { showRunningCluster } from "../changes/open.ts";
 import { source } from "../state/data.ts";
 import { release } from "../state/draft.ts";
-import { answerRunning, isUndecided, move, needsPastedManifests } from "../state/existing.ts";
+import { answerNew, isUndecided, move, needsPastedManifests } from "../state/existing.ts";
 import { verdict } from "../state/plan.ts";
 import { featureLines, isPaused, neededNodes, picture } from "../state/results.ts";
 import { isGitOps, tool } from "../state/tool.ts";
@@ -50,6 +50,11 @@ function NewClusterNote() {
       <button type="button" class={isMove ? "" : "quiet"} onClick={showRunningCluster}>
         {isMove ? TEXT.install.pasteOld : TEXT.install.paste}
       </button>
+      {isMove && (
+        <button type="button" class="quiet" onClick={answerNew}>
+          {TEXT.running.endMove}
+        </button>
+      )}
     </p>
   );
 }
@@ -77,7 +82,7 @@ const ChangeChecklist = ({ guide }: { guide: Guide | undefined }) => (
         <button type="button" class="quiet" onClick={showRunningCluster}>
           {TEXT.install.paste}
         </button>
-        <button type="button" class="quiet" onClick={() => answerRunning(false)}>
+        <button type="button" class="quiet" onClick={answerNew}>
           {TEXT.install.installNew}
         </button>
       </p>

@@ -3,11 +3,12 @@
 import { batch, computed, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import type { Conversion, Converted, Finding } from "../engine/types.ts";
-import { imported } from "../state/comparison.ts";
-import { type Draft, draft, NEW_CLUSTER, release, replaceDraft } from "../state/draft.ts";
-import { isRunning, startMove } from "../state/existing.ts";
+import { chart } from "../state/chart.ts";
+import { type Draft, draft, release, replaceWork, withRelease } from "../state/draft.ts";
+import { isRunning, move } from "../state/existing.ts";
 import { podPasswords } from "../state/password.ts";
 import { dialog } from "../state/views.ts";
+import { type Cluster, NEW_CLUSTER, newWork } from "../state/work.ts";
 
 /** What the dialog shows: the converted values, or why there are none. */
 export const report = signal<{ converted: Converted } | { errors: readonly Finding[] } | null>(null);
@@ -23,16 +24,19 @@ function newReleaseName(): string {
 export async function convert(text: string): Promise<{ conversion: Conversion; newName: string }> {
   const newName = newReleaseName();
   const unknown: Conversion = { content: "values", values: null, converted: null };
-  return { conversion: await ask("convert", { text, release: newName, passwords: podPasswords() }).catch(() => unknown), newName };
+  return { conversion: await ask("convert", { text, release: newName, passwords: podPasswords(), keepsImage: chart.peek() !== null }).catch(() => unknown), newName };
 }
 
 /** Replaces the draft by converted values. `source` names their file. */
 export function useConverted(converted: Converted, source: string, name: string): void {
-  const { text, namespace } = converted;
+  const { text, values, secrets, secretNames } = converted;
+  const namespace = converted.namespace ?? release.peek().namespace;
+  // The old cluster may have been pasted first.
+  const objects = move.peek()?.objects ?? null;
+  const isOfOld = objects?.derived?.own !== true && objects?.release.namespace === namespace;
+  const cluster: Cluster = { kind: "move", values, secrets, secretNames, objects: isOfOld ? objects : null };
   batch(() => {
-    replaceDraft({ text, release: { ...release.peek(), name, namespace: namespace ?? release.peek().namespace } });
-    startMove(converted);
-    imported.value = { name: source, text };
+    replaceWork(newWork({ ...withRelease({ name, namespace }), text }, { kind: "file", name: source }, { cluster }));
     report.value = { converted };
     dialog.value = "conversion";
   });

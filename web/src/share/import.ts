@@ -1,23 +1,19 @@
 // Imports values for rqchart or for the official chart, Kubernetes objects, or the package of a chart.
-import { batch } from "@preact/signals";
 import { openRunning } from "../changes/open.ts";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
-import type { Json } from "../engine/types.ts";
-import { chart as presentChart, CUSTOM, missingChart } from "../state/chart.ts";
-import { chartNamedIn } from "../state/chart-id.ts";
-import { updatedFrom } from "../state/chart-update.ts";
+import type { Conversion, Json } from "../engine/types.ts";
+import { chart as presentChart, missingChart } from "../state/chart.ts";
 import { base64, importChart } from "../state/charts.ts";
-import { hasPastedManifests, imported, usedExample } from "../state/comparison.ts";
-import { context, draft, isBlank, isLinked, release, releaseNameFor, replaceDraft, setDraft, withChart } from "../state/draft.ts";
-import { editTogether } from "../state/edits.ts";
-import { mayRun, openAsRunning } from "../state/existing.ts";
+import { readComment } from "../state/download-comment.ts";
+import { changeWork, draft, release, replaceWork, work } from "../state/draft.ts";
+import { isRunning, mayRun } from "../state/existing.ts";
 import { isGzip } from "../state/host.ts";
-import { isEqual, objectOf, pointer, valueAt } from "../state/json.ts";
-import { applicationKeys } from "../state/misplaced.ts";
+import { importedWork } from "../state/imported.ts";
+import { valueAt } from "../state/json.ts";
 import { notify } from "../state/notice.ts";
-import { readRunningNote } from "../state/running-note.ts";
 import { dialog } from "../state/views.ts";
+import { isBlank, releaseNameFor, withChart } from "../state/work.ts";
 import { TEXT } from "../text.ts";
 import { convert, offerConversion, showErrors, useConverted } from "./conversion.ts";
 
@@ -43,28 +39,35 @@ export async function importText(text: string, name: string): Promise<boolean> {
   }
   const values = text.replace(HELM_HEADING, "");
   const { conversion, newName } = await convert(values);
-  const [parsed = null] = presentChart.peek() === null ? [] : await ask("parse", values).catch(() => []);
+  const [parsed = null] = await ask("parse", values).catch(() => []);
   closeDialog();
-  // Many charts have keys of the official one, such as `replicaCount`.
-  if (["official", "invalid"].includes(conversion.content) && valueAt(parsed, "/config/users") === undefined && applicationKeys(parsed, () => true).length > 0) {
-    useValues(values, parsed, name);
-    if (conversion.content === "official") offerConversion(() => useConverted(conversion.converted, name, newName));
-    return true;
-  }
-  if (conversion.content === "invalid") {
+  const isOfficial = isForOfficialChart(conversion, parsed, values);
+  if (conversion.content === "invalid" && isOfficial) {
     showErrors(conversion.errors, text.length === values.length ? 0 : 1);
     return false;
   }
-  if (conversion.content === "official") {
+  if (conversion.content === "official" && isOfficial) {
     useConverted(conversion.converted, name, newName);
   } else if (conversion.content === "objects" || looksLikeManifests(text)) {
-    void openRunning(text);
+    await openRunning(text);
   } else {
-    const isOfRunning = useValues(values, conversion.values, name);
-    const { converted } = conversion;
-    if (converted && !isOfRunning && text.trim() !== "" && applicationKeys(parsed, () => false).length === 0) offerConversion(() => useConverted(converted, name, newName));
+    const isDownload = readComment(values).recorded !== null;
+    replaceWork(importedWork(work.peek(), { name, text: values, values: parsed }));
+    const isOfRunning = isDownload && isRunning.peek();
+    notify(isOfRunning ? TEXT.importing.running(name, release.peek().name) : TEXT.importing.done(name), draft.peek());
+    const converted = "converted" in conversion ? conversion.converted : null;
+    // Values that are valid as they are get the question about the application's keys instead.
+    const isOffered = !isDownload && text.trim() !== "" && (presentChart.peek() === null || conversion.content === "official");
+    if (converted && isOffered) offerConversion(() => useConverted(converted, name, newName));
   }
   return true;
+}
+
+/** Many charts have keys of the official one, such as `replicaCount`. So beside a chart of the user's own, only rqlite's passwords or a chart's name tell. */
+function isForOfficialChart(conversion: Conversion, values: Json, text: string): boolean {
+  if (readComment(text).recorded !== null) return false;
+  const hasSecrets = valueAt(values, "/config/users") !== undefined || (conversion.content === "official" && conversion.converted.secretNames.length > 0);
+  return presentChart.peek() === null || hasSecrets || looksLikeManifests(text);
 }
 
 function closeDialog(): void {
@@ -76,53 +79,17 @@ function closeDialog(): void {
 /** Makes a chart that of the draft, which keeps its values. */
 async function importPackage(bytes: Uint8Array, name: string): Promise<void> {
   // Values, a link or a cluster may stand for a release that exists.
-  const isNew = isBlank(draft.peek().text) && !isLinked && !mayRun.peek() && missingChart.peek() === null;
+  const isNew = isBlank(draft.peek().text) && !work.peek().isLinked && !mayRun.peek() && missingChart.peek() === null;
   const isUnnamed = isNew && release.peek().name === releaseNameFor(presentChart.peek());
   try {
     const chart = await importChart(bytes);
-    if (!isNew) updatedFrom.value ??= release.peek().chart ?? null;
-    setDraft(withChart(draft.peek(), chart, isUnnamed));
+    const madeFor = isNew ? null : (work.peek().madeFor ?? release.peek().chart ?? null);
+    changeWork({ draft: withChart(draft.peek(), chart, isUnnamed), madeFor });
     notify(TEXT.chart.imported(chart), draft.peek());
   } catch (error) {
     notify(TEXT.chart.unreadable(name, messageOf(error) ?? ""));
   }
   closeDialog();
-}
-
-/** Returns whether the values say that their release runs. */
-function useValues(text: string, values: Json, name: string): boolean {
-  const running = readRunningNote(text);
-  const madeFor = chartNamedIn(values) ?? running?.chart ?? presentChart.peek()?.id;
-  batch(() => {
-    if (running === null) {
-      // The page asks whether they run, unless it has the running objects.
-      replaceDraft({ text }, { context: { import: hasPastedManifests.peek() ? null : { id: String(Math.random()), values } } });
-    } else {
-      replaceDraft({ text: running.text, release: { ...release.peek(), name: running.name, namespace: running.namespace } });
-      openAsRunning(values, { chart: running.chart });
-    }
-    imported.value = { name, text: draft.peek().text, chart: madeFor };
-    usedExample.value = null;
-  });
-  updatedFrom.value = madeFor ?? null;
-  notify(running === null ? TEXT.importing.done(name) : TEXT.importing.running(name, running.name), draft.peek());
-  return running !== null;
-}
-
-/** Moves the imported values below `custom`. */
-export async function moveBelowCustom(): Promise<void> {
-  const [{ text }, original] = [draft.peek(), context.peek().import?.values ?? null];
-  const indented = `${CUSTOM}:\n${text.replace(/^---\s*\n/m, "").replace(/^(?=.)/gm, "  ")}`;
-  const [[now = null], [moved = null]] = await Promise.all([ask("parse", text), ask("parse", indented)]);
-  if (draft.peek().text !== text) return;
-  if (isEqual(moved, { [CUSTOM]: original })) {
-    // This keeps the comments, and a running cluster is compared with the moved values.
-    useValues(indented, moved, imported.peek()?.name ?? TEXT.importing.pasted);
-    return;
-  }
-  // The user has edited the values since the import.
-  const entries = Object.entries(objectOf(now)).filter(([key]) => key in objectOf(original));
-  editTogether(entries.flatMap(([key, value]) => [{ path: pointer([CUSTOM, key]), value }, { path: pointer([key]), value: undefined }]));
 }
 
 export const importPasted = async (text: string): Promise<boolean> => importText(text, TEXT.importing.pasted);

@@ -1,21 +1,22 @@
 // The link in the address bar. It contains the release, the values and, where the user has one, a scenario. All of it follows
 // the #, which browsers don't send to servers. The engine reads and writes links.
-import { batch, effect, signal } from "@preact/signals";
+import { effect, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import { engineState } from "../engine/status.ts";
-import { chartNamedIn } from "../state/chart-id.ts";
+import type { Opened } from "../engine/types.ts";
 import { areChartsLoaded } from "../state/charts.ts";
-import { imported } from "../state/comparison.ts";
 import { data, setData, source } from "../state/data.ts";
-import { type Draft, draft, isBlank, isOpeningLink, link as draftLink, NEW_CLUSTER, setLink } from "../state/draft.ts";
-import { isRunning, openAsRunning } from "../state/existing.ts";
+import { type Draft, draft, isOpeningLink } from "../state/draft.ts";
+import { isRunning } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
 import { missingValues, omittedIn } from "../state/omitted.ts";
 import { targetScenario } from "../state/scenario.ts";
+import { link as draftLink, setLink } from "../state/storing.ts";
 import { chosenTool } from "../state/tool.ts";
 import { dialog } from "../state/views.ts";
 import { openLinked, restoreOwn, restoreVisit } from "../state/visits.ts";
+import { type Cluster, isBlank, NEW_CLUSTER, newWork, NO_CLUSTER, NO_DATA, type Work } from "../state/work.ts";
 import { TEXT } from "../text.ts";
 import { addressChoices, currentLink, followHistory, isNewEntry, writeLink } from "./address.ts";
 import { choices } from "./choices.ts";
@@ -95,18 +96,21 @@ async function openHash(hash: string): Promise<void> {
   }
 }
 
+function workOf(opened: Opened): Work {
+  const { release, text, values, running } = opened;
+  const { chart } = release;
+  const cluster: Cluster = running ? { kind: "applied", release, values, chart, isExact: false } : NO_CLUSTER;
+  return newWork({ release, text }, { kind: "link", chart }, { cluster, omitted: omittedIn(opened), data: { ...NO_DATA, source: addressChoices.data ?? NO_DATA.source } });
+}
+
 async function openLink(hash: string, values: string): Promise<void> {
   const hadValues = !isBlank(draft.peek().text);
   if (!restoreVisit(values)) {
     const opened = await ask("open", { link: values });
     // The user has left the address meanwhile.
     if (currentLink() !== hash) return;
-    batch(() => {
-      openLinked({ release: opened.release, text: opened.text }, values, addressChoices.data, omittedIn(opened));
-      if (opened.running) openAsRunning(opened.values, { chart: opened.release.chart });
-    });
+    openLinked(workOf(opened), values);
     if (opened.omitted.length > 0) dialog.value = "secrets";
-    imported.value = { name: TEXT.share.link, text: opened.text, chart: chartNamedIn(opened.values) ?? opened.release.chart };
   }
   if (hadValues) notify(TEXT.share.opened, draft.peek());
 }

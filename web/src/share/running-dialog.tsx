@@ -2,8 +2,8 @@
 import { chart } from "../state/chart.ts";
 import { chartNamedIn, nameInId } from "../state/chart-id.ts";
 import { charts } from "../state/charts.ts";
-import { context, release } from "../state/draft.ts";
-import { confirmImport } from "../state/existing.ts";
+import { release } from "../state/draft.ts";
+import { answerRunning, cluster, existingValues } from "../state/existing.ts";
 import { earlierVersions } from "../state/site.ts";
 import { TEXT } from "../text.ts";
 import { Snippet } from "../ui/snippet.tsx";
@@ -15,15 +15,16 @@ const LIST = "kubectl get statefulsets --all-namespaces --label-columns app.kube
 function submit(form: HTMLFormElement): void {
   const fields = new FormData(form);
   const target = { name: String(fields.get("name")).trim(), namespace: String(fields.get("namespace")).trim() };
-  confirmImport(target, fields.has("exact"), fields.get("chart")?.toString());
+  answerRunning(target, fields.has("exact"), fields.get("chart")?.toString());
   form.closest("dialog")?.close();
 }
 
-/** Asks for the version of the chart, unless the values name it. If the page knows several versions, it proposes none. */
+/** Asks for the version of the chart, unless the values name it. Of several versions, it proposes only the one that a download has recorded. */
 function ChartVersion() {
   const present = chart.value;
-  if (present === null || chartNamedIn(context.value.import?.values ?? null) !== undefined) return null;
-  const ids = new Set([present.id, ...charts.value.keys(), ...earlierVersions.value.map(({ id }) => id)]);
+  if (present === null || chartNamedIn(existingValues.value) !== undefined) return null;
+  const recorded = cluster.value.kind === "undecided" ? cluster.value.chart : undefined;
+  const ids = new Set([recorded ?? present.id, present.id, ...charts.value.keys(), ...earlierVersions.value.map(({ id }) => id)]);
   const versions = [...ids].filter((id) => nameInId(id) === present.name);
   return (
     <label class="stack">
@@ -31,7 +32,7 @@ function ChartVersion() {
       <select name="chart" required>
         {versions.length > 1 && <option value="">{TEXTS.chooseChart}</option>}
         {[...versions, `${present.name}@`].map((id) => (
-          <option key={id} value={id}>
+          <option key={id} value={id} selected={id === recorded}>
             {TEXT.chart.title(id)}
           </option>
         ))}
@@ -57,9 +58,11 @@ export const RunningDialog = () => (
         </label>
       ))}
       <ChartVersion />
-      <label class="check">
-        <input type="checkbox" name="exact" defaultChecked /> {TEXTS.exact}
-      </label>
+      {existingValues.value !== null && (
+        <label class="check">
+          <input type="checkbox" name="exact" defaultChecked /> {TEXTS.exact}
+        </label>
+      )}
       <button type="submit" class="main">
         {TEXTS.done}
       </button>

@@ -123,7 +123,7 @@ function Link({ link, omitted }: { link: string; omitted: readonly string[] }) {
       )}
       {release.value.chart !== undefined && release.value.chart !== hostedChart.value?.id && <p>{TEXT.chart.inLink}</p>}
       {isRunning.value && <p>{TEXT.share.running}</p>}
-      {isUndecided.value && !isRunning.value && <p class="about">{TEXT.share.undecided}</p>}
+      {isUndecided.value && <p class="about">{TEXT.share.undecided}</p>}
       {from !== null && <p>{TEXT.share.source[from.kind === "store" ? "store" : "file"]}</p>}
       {scenarioPart.value !== "" && <p>{TEXT.share.scenario}</p>}
       <button type="button" class="main" disabled={link === ""} onClick={() => copy(url)}>

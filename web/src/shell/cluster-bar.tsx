@@ -1,8 +1,7 @@
 // The bar that is always in view for a cluster that may run. It asks whether imported values run, and then has the verdict.
 import { showRunningCluster } from "../changes/open.ts";
-import { hasPastedManifests } from "../state/comparison.ts";
-import { release } from "../state/draft.ts";
-import { answerRunning, isRunning, isUndecided } from "../state/existing.ts";
+import { release, work } from "../state/draft.ts";
+import { answerMove, answerNew, hasPastedManifests, isRunning, isUndecided, objectsLeft } from "../state/existing.ts";
 import { verdict } from "../state/plan.ts";
 import { readiness } from "../state/readiness.ts";
 import { dialog } from "../state/views.ts";
@@ -13,7 +12,8 @@ function askForRelease(): void {
 }
 
 function Question() {
-  const { question, yes, no } = TEXT.importQuestion;
+  const { ofImport, ofRelease, yes, no, move } = TEXT.importQuestion;
+  const question = work.value.cluster.kind === "undecided" ? ofImport : ofRelease(release.value);
   return (
     <section class="cluster-bar warning" aria-label={question}>
       <p role="status">
@@ -22,9 +22,14 @@ function Question() {
       <button type="button" onClick={askForRelease}>
         {yes}
       </button>
-      <button type="button" onClick={() => answerRunning(false)}>
+      <button type="button" onClick={answerNew}>
         {no}
       </button>
+      {objectsLeft.value !== null && (
+        <button type="button" onClick={answerMove}>
+          {move(objectsLeft.value.release)}
+        </button>
+      )}
     </section>
   );
 }
@@ -37,7 +42,7 @@ export function ClusterBar() {
   return (
     <section class={`cluster-bar verdict ${look}`} aria-label={label}>
       <p role="status">
-        <span>{isRunning.value ? running(release.value.name) : pasted}</span>{" "}
+        <span>{isRunning.value ? running(release.value) : pasted}</span>{" "}
         <strong>
           {text}
           {look === "fine" && !hasPastedManifests.value && byValues}

@@ -1,10 +1,9 @@
 // The settings that the quick start names after the release. They follow when the user types another release name.
 import type { Json } from "../engine/types.ts";
-import { hasPastedManifests, imported } from "../state/comparison.ts";
 import { source } from "../state/data.ts";
-import { release, setRelease } from "../state/draft.ts";
+import { origin, release, setRelease } from "../state/draft.ts";
 import { editTogether } from "../state/edits.ts";
-import { existingValues } from "../state/existing.ts";
+import { existingValues, hasPastedManifests } from "../state/existing.ts";
 import { keysOf, valueAt } from "../state/json.ts";
 import { values } from "../state/results.ts";
 import type { Change } from "./changes.ts";
@@ -30,7 +29,9 @@ export function mayExist(path: string, name: string): boolean {
   if (path === NAMED.s3Folder.path && source.peek()?.kind === "store") return true;
   const existing = existingValues.peek();
   const isOfCluster = existing === null ? hasPastedManifests.peek() : valueAt(existing, path) === name;
-  return isOfCluster || imported.peek()?.text.includes(`${keysOf(path).at(-1)}: ${name}`) === true;
+  const { kind, text } = origin.peek();
+  const isBrought = kind !== "page" && kind !== "example";
+  return isOfCluster || (isBrought && text.includes(`${keysOf(path).at(-1)}: ${name}`));
 }
 
 /** Returns the changes of values that follow from another release name. */

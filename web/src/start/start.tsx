@@ -66,7 +66,7 @@ export function Start() {
 }
 
 function NextButton() {
-  const isChange = isRunning.value && !isUndecided.value;
+  const isChange = isRunning.value;
   const go = (): void => {
     if (isChange) showRunningCluster();
     goToResult(isChange ? "changes" : "install");

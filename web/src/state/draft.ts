@@ -1,186 +1,87 @@
-// The page's state: a release and the text of its values.yaml. The form, the editor and links all change this one draft.
-import { computed, signal } from "@preact/signals";
-import type { Json, OwnChart, ReleaseTarget } from "../engine/types.ts";
+// The work that is open, and its undo steps. The form, the editor, imports and links all change it through this module.
+import { batch, computed, signal } from "@preact/signals";
+import type { ReleaseTarget } from "../engine/types.ts";
 import { charts, hostedChart } from "./charts.ts";
-import { type Context, isContext, isData, NO_DATA } from "./context.ts";
 import { addChange, type History, newHistory, redo as redoIn, undo as undoIn } from "./history.ts";
-import { isObject, valueAt } from "./json.ts";
-import { load, NEW_TABS, save, THIS_TAB } from "./store.ts";
+import { migrate } from "./migration.ts";
+import { load } from "./store.ts";
+import { type Draft, firstWork, isBlank, onHost, type Work } from "./work.ts";
+import { fromStored, isStoredWork } from "./work-format.ts";
 
-export interface Draft {
-  readonly release: ReleaseTarget;
-  readonly text: string;
-}
+export { areTexts, isText } from "./json.ts";
+export { type Draft, NEW_CLUSTER } from "./work.ts";
 
-/**
- * The draft that the page begins with. With the parallel formation a dead node doesn't hold up the other pods. It can't be changed in
- * place, so it isn't the chart's default. about.json has the preview of this draft.
- */
-export const NEW_CLUSTER: Draft = { release: { name: "rqlite", namespace: "default" }, text: "formation: parallel\n" };
-/** Whether a text of values has no work of the user. */
-export const isBlank = (values: string): boolean => values.trim() === "" || values === NEW_CLUSTER.text;
+/** What the browser has stored for this tab, or else for new tabs. */
+export const storedWork = [migrate(), load("document", isStoredWork)].find(isStoredWork);
+const history = signal(newHistory(storedWork === undefined ? firstWork() : fromStored(storedWork)));
+const present = computed(() => history.value.present);
 
-/** Returns the name of a chart's new release. It must leave room for the names of the objects, and rqlited refuses one that begins like a URL. */
-export function releaseNameFor(chart: OwnChart | null): string {
-  const name = chart?.name.toLowerCase().replace(/[._]/g, "-") ?? "";
-  return /^(?!http)[a-z]([a-z\d-]{0,28}[a-z\d])?$/.test(name) ? name : NEW_CLUSTER.release.name;
-}
-
-/** Returns a draft for another chart. The page doesn't propose a formation if the chart has one. */
-export function withChart({ release: target, text: values }: Draft, chart: OwnChart, isUnnamed: boolean): Draft {
-  const name = isUnnamed ? releaseNameFor(chart) : target.name;
-  const isOverruled = values === NEW_CLUSTER.text && valueAt(chart.values, "/formation") !== undefined;
-  return { release: { ...target, name, chart: chart.id }, text: isOverruled ? "" : values };
-}
-
-export const isText = (value: unknown): value is string => typeof value === "string";
-export const areTexts = (value: unknown): value is string[] => Array.isArray(value) && value.every(isText);
-const isOptionalText = (value: Json | undefined): boolean => value === undefined || isText(value);
-
-export function isDraft(value: unknown): value is Draft {
-  if (!isObject(value) || !isText(value["text"]) || !isObject(value["release"])) return false;
-  const { name, namespace, kubeVersion, apiVersions, chart } = value["release"];
-  const areVersionsValid = apiVersions === undefined || areTexts(apiVersions);
-  return isText(name) && isText(namespace) && isOptionalText(kubeVersion) && isOptionalText(chart) && areVersionsValid;
-}
-
-/** How the draft relates to the link in the address. */
-interface LinkState {
-  /** The link of the draft, once the address has it. */
-  readonly link?: string;
-  /** Whether the draft is a link's and unchanged: then it isn't the user's own work. */
-  readonly isLinked?: boolean;
-}
-const isLinkState = (value: unknown): value is LinkState => isObject(value);
-
-interface Snapshot {
-  readonly draft: Draft;
-  readonly context: Context;
-}
-
-const stored: Draft & LinkState = load("document", isDraft) ?? NEW_CLUSTER;
-// Earlier versions of the page have stored only the answers about the data.
-const storedContext = load("context", isContext) ?? { data: load("data", isData) ?? NO_DATA, import: null };
-const history = signal(newHistory<Snapshot>({ draft: { release: stored.release, text: stored.text }, context: storedContext }));
-const present = computed(() => history.value.present.draft);
-/** The other version of the hosted chart that the draft was made for. The page doesn't have it, so the draft gets the hosted one. */
-export const outdatedChart = computed(() => {
-  const [id, hosted] = [present.value.release.chart, hostedChart.value];
-  return id !== undefined && hosted !== null && id.startsWith(`${hosted.name}@`) && !charts.value.has(id) ? id : null;
-});
-export const draft = computed(() => {
-  const [now, hosted] = [present.value, hostedChart.value];
-  if (hosted !== null && outdatedChart.value !== null) return { ...now, release: { ...now.release, chart: hosted.id } };
-  if (hosted === null || now.release.chart !== undefined) return now;
-  // A link or a stored draft has a release of its own, and keeps its name.
-  return withChart(now, hosted, now.release === NEW_CLUSTER.release);
-});
-/** Identifies the last undo step. */
-export const undoStep = computed(() => history.value.past.at(-1));
-export const context = computed(() => history.value.present.context);
+export const work = computed(() => (hostedChart.value === null ? present.value : onHost(present.value, hostedChart.value, (id) => charts.value.has(id))));
+export const draft = computed(() => work.value.draft);
 export const text = computed(() => draft.value.text);
 export const release = computed(() => draft.value.release);
+export const origin = computed(() => work.value.origin);
+/** It changes when other values replace the draft: those of a file, a link, an example or a cluster. */
+export const replacements = computed(() => work.value.id);
+
+/** Identifies the last undo step. */
+export const undoStep = computed(() => history.value.past.at(-1));
 export const canUndo = computed(() => history.value.past.length > 0);
 export const canRedo = computed(() => history.value.future.length > 0);
 
-export let { link, isLinked = false }: LinkState = load("linked", isLinkState) ?? stored;
-/** The draft that `link` was made for. The link follows changes with a delay. */
-let linkedDraft: Draft | null = null;
-/** Whether this tab has changes that new tabs should start with. If not, another tab may have stored something newer. */
-let hasNewWork = false;
+/** The work after the user's last change in this tab. Null if other tabs may have newer work. */
+export const changedWork = signal<Work | null>(null);
 
-/** Whether the browser can store the draft. */
-export const isStored = signal(true);
-/** The draft is stored after a pause of this many milliseconds, because storing takes longer than a keystroke. */
-const STORE_DELAY = 250;
-let storeTimer = 0;
-
-function storeSoon(): void {
-  clearTimeout(storeTimer);
-  storeTimer = setTimeout(store, STORE_DELAY);
-}
-
-function store(): void {
-  clearTimeout(storeTimer);
-  storeTimer = 0;
-  const now = draft.peek();
-  save("linked", { link, isLinked }, [THIS_TAB]);
-  // New tabs don't start with the draft of a link, unless the user has changed it.
-  const storages = hasNewWork && !isLinked ? [THIS_TAB, NEW_TABS] : [THIS_TAB];
-  // A new tab may only use the link if it was made for exactly this draft.
-  isStored.value = save("document", { ...now, link: linkedDraft === now ? link : undefined }, storages);
-  save("context", context.peek(), storages);
-  hasNewWork &&= linkedDraft !== now;
-}
-
-for (const event of ["pagehide", "visibilitychange"]) {
-  addEventListener(event, () => {
-    if (storeTimer !== 0) store();
+function setHistory(to: History<Work>, isNew = true): void {
+  batch(() => {
+    history.value = to;
+    changedWork.value = isNew ? to.present : null;
   });
 }
 
-/** Records that the address has the link of a draft. */
-export function setLink(to: string, of: Draft): void {
-  [link, linkedDraft] = [to, of];
-  storeSoon();
-}
-
-function setHistory(to: History<Snapshot>): void {
-  history.value = to;
-  hasNewWork = true;
-  storeSoon();
-}
+/** Replaces the work as a whole. With `isOld`, other tabs may have newer work. */
+export const replaceWork = (to: Work, { isOld = false } = {}): void => setHistory(addChange(history.peek(), to, "", Date.now()), !isOld);
 
 interface ChangeOptions {
   /** The field that was typed in. Typing on in the same field is one undo step. */
   field?: string;
   /** When the user has made the change. Waiting for the engine isn't a pause that ends an undo step. */
   time?: number;
-  /** Whether the draft comes from a link. */
-  isFromLink?: boolean;
-  /** Whether other tabs may have newer work. */
-  isOld?: boolean;
-  /** The parts of the context that change in the same undo step. */
-  context?: Partial<Context>;
 }
 
-/** Changes the draft. */
-export function setDraft(to: Draft, { field = "", time = Date.now(), isFromLink = false, isOld = false, context: parts }: ChangeOptions = {}): void {
-  const [now, before] = [draft.peek(), context.peek()];
-  const after = { ...before, ...parts };
-  const isSameDraft = to.text === now.text && to.release === now.release;
-  if (isSameDraft && (Object.keys(after) as (keyof Context)[]).every((part) => after[part] === before[part])) return;
-  isLinked = isFromLink;
-  setHistory(addChange(history.peek(), { draft: isSameDraft ? now : to, context: after }, field, time));
-  if (isOld) hasNewWork = false;
+/** Changes parts of the work. */
+export function changeWork({ draft: to = draft.peek(), ...parts }: Partial<Work>, { field = "", time = Date.now() }: ChangeOptions = {}): void {
+  const before = work.peek();
+  const isSameDraft = to.text === before.draft.text && to.release === before.draft.release;
+  if (isSameDraft && (Object.keys(parts) as (keyof typeof parts)[]).every((part) => parts[part] === before[part])) return;
+  setHistory(addChange(history.peek(), { ...before, ...parts, draft: isSameDraft ? before.draft : to, isLinked: false }, field, time));
 }
 
-export const isAccepted = (doubt: string): boolean => context.value.accepted?.includes(doubt) === true;
+/** Changes parts of the work within its last undo step. */
+export const amendWork = (parts: Partial<Work>): void => setHistory({ ...history.peek(), present: { ...work.peek(), ...parts } });
+
+/** Adds what the page has found out about the work. That is no change by the user. */
+export function annotateWork(parts: Partial<Work>): void {
+  history.value = { ...history.peek(), present: { ...work.peek(), ...parts } };
+}
+
+export const isAccepted = (doubt: string): boolean => work.value.accepted.includes(doubt);
 
 /** Records that the values are right, so that the page doesn't ask again. */
-export const accept = (doubt: string): void => setDraft(draft.peek(), { context: { accepted: [...(context.peek().accepted ?? []), doubt] } });
-
-/** Increases when other values replace the draft: those of a file, a link, an example or a cluster. */
-export const replacements = signal(0);
-
-export function replaceDraft(to: Partial<Draft>, options: ChangeOptions = {}): void {
-  setDraft({ ...draft.peek(), ...to }, { ...options, context: { import: null, omitted: undefined, ...options.context } });
-  replacements.value = replacements.peek() + 1;
-}
-
-const setText = (to: string, field: string): void => setDraft({ ...draft.peek(), text: to }, { field });
+export const accept = (doubt: string): void => changeWork({ accepted: [...work.peek().accepted, doubt] });
 
 /** Takes over what the user types in the text. Consecutive characters are one undo step, and so are consecutive deletions. */
 export function typeText(to: string): void {
   const added = to.length - text.peek().length;
-  setText(to, added === 1 ? "typed" : added === -1 ? "erased" : "");
+  changeWork({ draft: { ...draft.peek(), text: to } }, { field: added === 1 ? "typed" : added === -1 ? "erased" : "" });
 }
 
-/** Changes fields of the release. `undefined` removes a field. */
-export function setRelease(fields: { [K in keyof ReleaseTarget]?: ReleaseTarget[K] | undefined }, field: string): void {
-  // JSON leaves out undefined fields, and the release is only ever used as JSON.
-  setDraft({ ...draft.peek(), release: { ...release.peek(), ...fields } as ReleaseTarget }, { field });
-}
+type ReleaseFields = { [K in keyof ReleaseTarget]?: ReleaseTarget[K] | undefined };
+
+/** Returns the draft with other fields of its release. `undefined` removes a field, because the release is only ever used as JSON. */
+export const withRelease = (fields: ReleaseFields): Draft => ({ ...draft.peek(), release: { ...release.peek(), ...fields } as ReleaseTarget });
+
+export const setRelease = (fields: ReleaseFields, field: string): void => changeWork({ draft: withRelease(fields) }, { field });
 
 /** Whether the page was opened without values and without a link. */
 export const startsEmpty = isBlank(text.peek()) && location.hash === "";
@@ -190,10 +91,8 @@ export const isOpeningLink = signal(location.hash !== "");
 /** Increases when fields must show the draft again instead of what was typed: after undo, redo and failed edits. */
 export const fieldResets = signal(0);
 
-function restore(to: History<Snapshot>): void {
-  // Without a step to undo, a link's draft stays a link's draft.
+function restore(to: History<Work>): void {
   if (to === history.peek()) return;
-  isLinked = false;
   setHistory(to);
   fieldResets.value += 1;
 }

@@ -4,8 +4,9 @@ import { ask } from "../engine/client.ts";
 import { Crashed, messageOf } from "../engine/errors.ts";
 import type { Edited, Preview } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
-import { type Draft, draft, fieldResets, replacements, setDraft } from "./draft.ts";
-import { type Edit, hasRoundedNumber } from "./json.ts";
+import { CUSTOM } from "./chart.ts";
+import { changeWork, type Draft, draft, fieldResets, replacements, work as openWork } from "./draft.ts";
+import { type Edit, hasRoundedNumber, keysOf, pointer } from "./json.ts";
 
 /** Edits that the engine hasn't written into the text yet. */
 export const pendingEdits = signal<readonly Edit[]>([]);
@@ -29,12 +30,22 @@ const requestOf = ({ path, value, from, source }: Edit) => {
   return value === undefined ? { path } : { path, value };
 };
 
-function accept(before: Draft, { text, preview }: Edited, { path, value, from, undoStep }: Edit, time: number): void {
+function accept(before: Draft, { text, preview }: Edited, { path, value, from, undoStep }: Edit, time: number, addedKeys: readonly string[]): void {
   const after = { ...before, text };
   editPreview = preview === null ? null : { draft: after, preview };
   // After a list entry is removed, its path is that of the next entry.
   if (value === undefined && !/\/\d+$/.test(path)) removal = { path, before, after };
-  setDraft(after, { field: undoStep ?? (from === undefined ? `form:${path}` : ""), time });
+  const known = openWork.peek().databaseKeys;
+  const databaseKeys = known === null || addedKeys.length === 0 ? known : [...known, ...addedKeys];
+  changeWork({ draft: after, databaseKeys }, { field: undoStep ?? (from === undefined ? `form:${path}` : ""), time });
+}
+
+/** Returns the top-level key that an edit adds. The form has only keys of the database there, so it needs no question. */
+async function keysAddedBy({ path }: Edit, { release, text }: Draft): Promise<string[]> {
+  const keys = keysOf(path).slice(0, 1);
+  const isKnown = keys.every((key) => key === CUSTOM || openWork.peek().databaseKeys?.includes(key) !== false);
+  if (isKnown) return [];
+  return release.chart === undefined || (await ask("locate", { text, path: pointer(keys) })) === null ? keys : [];
 }
 
 /** Reports an edit that can't be made, and shows the values again. */
@@ -85,10 +96,11 @@ function enqueue(change: Edit, time: number): void {
     try {
       while (pendingEdits.peek().includes(change)) {
         const before = draft.peek();
+        const addedKeys = await keysAddedBy(change, before);
         const answer = await askEdit(before, change);
         // If the user changed the text meanwhile, the edit is made again in the new text.
         if (draft.peek() !== before) continue;
-        finish(() => accept(before, answer, change, time));
+        finish(() => accept(before, answer, change, time, addedKeys));
         return;
       }
     } catch (error) {

@@ -1,129 +1,67 @@
-// What the page knows about clusters that exist: which releases run, which settings they have, and whether the draft replaces one.
-import { batch, computed, signal } from "@preact/signals";
+// What the page knows about the cluster of the draft's release, and the user's answers about it.
+import { computed, signal } from "@preact/signals";
 import type { Json } from "../engine/types.ts";
 import { chartNamedIn } from "./chart-id.ts";
-import { hasPastedManifests, imported } from "./comparison.ts";
-import { areTexts, context, isText, release, setRelease, text } from "./draft.ts";
-import { isObject } from "./json.ts";
-import { load, onChange, save } from "./store.ts";
+import { amendWork, changeWork, origin, release, withRelease, work } from "./draft.ts";
+import { type Cluster, clusterOf, isSameRelease, NO_CLUSTER, objectsIn, type ReleaseName } from "./work.ts";
 
-const MAX_RELEASES = 20;
-
-const releaseId = computed(() => `${release.value.namespace}/${release.value.name}`);
-/** The IDs of the releases that run, the latest first. Earlier versions of the page have stored a single ID. */
-const runningIds = signal([load("running", areTexts) ?? load("running", isText) ?? []].flat());
-onChange(runningIds, (ids) => save("running", ids));
+export const cluster = computed(() => clusterOf(work.value));
+const kind = computed(() => cluster.value.kind);
 
 /** Whether the draft's release runs: it was pasted, or the user, a link or a file has said so. */
-export const isRunning = computed(() => runningIds.value.includes(releaseId.value));
-/** Whether the release runs, but the page doesn't have its objects, as after a reload. */
-export const needsPastedManifests = computed(() => !hasPastedManifests.value && isRunning.value);
-/** Whether the draft is compared with the running cluster and not with other values. */
-export const comparesWithCluster = signal(needsPastedManifests.peek());
-
-export function setRunning(isTrue: boolean): void {
-  const others = runningIds.peek().filter((id) => id !== releaseId.peek());
-  runningIds.value = isTrue ? [releaseId.peek(), ...others].slice(0, MAX_RELEASES) : others;
-}
-
-interface RunningValues {
-  readonly id: string;
-  readonly values: Json;
-  /** The ID of the chart that runs. Absent if nothing has named one. */
-  readonly chart?: string | undefined;
-  /** Whether the user has said that exactly these values run. A link or a downloaded file may have changes that aren't applied. */
-  readonly isExact?: boolean;
-}
-type Source = Pick<RunningValues, "chart" | "isExact">;
-const runningValues = signal(load("running.values", (value): value is RunningValues => isObject(value) && isText(value["id"])));
-const ownRunningValues = computed(() => (runningValues.value?.id === releaseId.value ? runningValues.value : null));
-
-/** Records the values of the draft's release. They are stored only if the draft has them, because they may contain secrets. */
-export function setRunningValues(values: Json, { isInDraft, chart, isExact = false }: Source & { isInDraft: boolean }): void {
-  runningValues.value = { id: releaseId.peek(), values, chart, isExact };
-  save("running.values", isInDraft ? runningValues.peek() : null);
-}
-
-/** Records that a link or a file has brought the values of a release that runs. A pasted cluster knows its values better. */
-export function openAsRunning(values: Json, source: Source): void {
-  if (!hasPastedManifests.peek() || !isRunning.peek()) setRunningValues(values, { ...source, isInDraft: true });
-  setRunning(true);
-  comparesWithCluster.value = true;
-}
-
-/** A move from a cluster of another chart to a new release. */
-interface Move {
-  /** The first line of the converted values. */
-  readonly heading: string;
-  readonly values: Json;
-  /** The names of the Secrets that get passwords and keys from the old values. */
-  readonly secretNames: readonly string[];
-}
-const isMove = (value: unknown): value is Move => isObject(value) && isText(value["heading"]) && areTexts(value["secretNames"]);
-const lastMove = signal(load("move", isMove));
-onChange(lastMove, (now) => save("move", now));
-
-/** The move that the draft is for. It ends when other values replace the converted ones, and undo brings it back. */
-export const move = computed(() => (lastMove.value !== null && text.value.startsWith(lastMove.value.heading) ? lastMove.value : null));
-/** The manifests of the move's Secrets. They are never stored. */
-export const movedSecrets = signal("");
-
-export function startMove(converted: { text: string; values: Json; secrets?: string; secretNames?: string[] }): void {
-  const [heading = ""] = converted.text.split("\n", 1);
-  lastMove.value = { heading, values: converted.values, secretNames: converted.secretNames ?? [] };
-  movedSecrets.value = converted.secrets ?? "";
-}
-
-interface ImportAnswer {
-  readonly id: string;
-  readonly runs: boolean;
-}
-const importAnswer = signal(load("import.answer", (value): value is ImportAnswer => isObject(value) && isText(value["id"])));
-onChange(importAnswer, (now) => save("import.answer", now));
-
-/** Whether the user must still say if the imported values run. After a yes, another release name opens the question again. */
-export const isUndecided = computed(() => {
-  const [asked, answer] = [context.value.import, importAnswer.value];
-  if (asked === null || hasPastedManifests.value || move.value !== null) return false;
-  return answer?.id !== asked.id || (answer.runs && !isRunning.value);
-});
-/** Whether the release runs, or the user hasn't said yet that it doesn't. */
+export const isRunning = computed(() => kind.value === "applied" || kind.value === "pasted");
+/** Whether the user must still say if the release runs. */
+export const isUndecided = computed(() => kind.value === "undecided");
 export const mayRun = computed(() => isRunning.value || isUndecided.value);
+/** Whether the release runs, but the page doesn't have its objects, as after a reload. */
+export const needsPastedManifests = computed(() => kind.value === "applied");
+export const move = computed(() => (cluster.value.kind === "move" ? cluster.value : null));
 
-/** Records whether the draft's release runs, which also answers the question about imported values. */
-export function answerRunning(runs: boolean): void {
-  batch(() => {
-    importAnswer.value = { id: context.peek().import?.id ?? "", runs };
-    setRunning(runs);
-    comparesWithCluster.value = runs;
-  });
-}
+/** The objects that the draft is compared with. */
+export const pastedObjects = computed(() => objectsIn(cluster.value));
+export const hasPastedManifests = computed(() => pastedObjects.value !== null);
+/** The pasted objects of the release whose name the draft had before. */
+export const objectsLeft = computed(() => (isUndecided.value ? objectsIn(work.value.cluster) : null));
 
-/** Records that the imported values are those of a release that runs. `chart` counts if the values name none. */
-export function confirmImport(target: { name: string; namespace: string }, isExact: boolean, chart = release.peek().chart): void {
-  batch(() => {
-    if (`${target.namespace}/${target.name}` !== releaseId.peek()) setRelease(target, "");
-    openAsRunning(context.peek().import?.values ?? null, { chart, isExact });
-    answerRunning(true);
-    if (imported.value !== null) imported.value = { ...imported.value, chart: runningChart.value };
-  });
-}
+/** The values of the cluster that the user has brought. Null for a new cluster, and if they are unknown. */
+export const existingValues = computed<Json>(() => {
+  const known = cluster.value;
+  return known.kind === "new" ? null : known.kind === "pasted" ? (known.objects.derived?.values ?? null) : known.values;
+});
 
 /** The ID of the chart that the running release has. Undefined if nothing has named one. */
-export const runningChart = computed(() => {
-  const running = ownRunningValues.value;
-  return running === null ? undefined : (chartNamedIn(running.values) ?? running.chart);
-});
+export const runningChart = computed(() => (cluster.value.kind === "applied" ? (chartNamedIn(cluster.value.values) ?? cluster.value.chart) : undefined));
 
 /** Whether the page knows the values and the chart of the running release, so that it may call a change safe. */
 export const isStateKnown = computed(() => {
   const isChartKnown = runningChart.value !== undefined || release.value.chart === undefined;
-  return hasPastedManifests.value || (ownRunningValues.value?.isExact === true && isChartKnown);
+  return hasPastedManifests.value || (cluster.value.kind === "applied" && cluster.value.isExact && isChartKnown);
 });
 
-/** The values of the cluster that the user has brought. Null for a new cluster, and if they are unknown. */
-export const existingValues = computed<Json>(() => {
-  if (isUndecided.value) return context.value.import?.values ?? null;
-  const running = ownRunningValues.value;
-  return isRunning.value && running !== null ? running.values : (move.value?.values ?? null);
-});
+/** The user's choice in Changes. It holds until the page learns something else about the cluster. */
+const comparison = signal<{ isCluster: boolean; known: Cluster } | null>(null);
+/** Whether the draft is compared with the running cluster and not with other values. */
+export const comparesWithCluster = computed(() => (comparison.value?.known === work.value.cluster ? comparison.value.isCluster : isRunning.value || hasPastedManifests.value));
+export function compareWithCluster(isCluster: boolean): void {
+  comparison.value = { isCluster, known: work.peek().cluster };
+}
+
+/** The answer to the question after an import belongs to the import's undo step. */
+const answer: typeof amendWork = (parts) => (work.peek().cluster.kind === "undecided" ? amendWork(parts) : changeWork(parts));
+
+export const answerNew = (): void => answer({ cluster: NO_CLUSTER });
+
+/** Records that the values are those of a release that runs. `chosenChart` counts if the values name none. */
+export function answerRunning(target: ReleaseName, isExact: boolean, chosenChart?: string): void {
+  const [known, values] = [cluster.peek(), existingValues.peek()];
+  const chart = chartNamedIn(values) ?? chosenChart ?? ("chart" in known ? known.chart : undefined) ?? release.peek().chart;
+  const objects = objectsLeft.peek();
+  answer({
+    ...(!isSameRelease(target, release.peek()) && { draft: withRelease(target) }),
+    cluster: objects !== null && isSameRelease(objects.release, target) ? { kind: "pasted", objects } : { kind: "applied", release: target, values, chart, isExact },
+    origin: { ...origin.peek(), chart },
+  });
+}
+
+/** Records that the draft's release is new, and gets the rows of the pasted one. */
+export const answerMove = (): void => answer({ cluster: { kind: "move", values: null, secretNames: [], secrets: "", objects: objectsLeft.peek() } });

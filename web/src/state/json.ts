@@ -143,3 +143,6 @@ export function leafValues(value: Json | undefined, path: string, entersLists: b
   if (typeof value !== "object" || value === null || isEmptyValue(value) || (Array.isArray(value) && !entersLists)) return [[path, value]];
   return Object.entries(value).flatMap(([key, child]) => leafValues(child, path + pointer([key]), entersLists));
 }
+
+export const isText = (value: unknown): value is string => typeof value === "string";
+export const areTexts = (value: unknown): value is string[] => Array.isArray(value) && value.every(isText);

@@ -1,6 +1,6 @@
 // Decides how the user makes a change. Only a plan from the running objects is good enough for commands that change them unchecked.
 import { computed } from "@preact/signals";
-import { hasPastedManifests } from "./comparison.ts";
+import { hasPastedManifests } from "./existing.ts";
 import { planning, verdict } from "./plan.ts";
 import { isGitOps, tool } from "./tool.ts";
 

@@ -1,11 +1,14 @@
-// Finds imported values that are meant for the chart's application, but aren't below `custom`, such as its Helm values.
+// Finds top-level keys that the user may have meant for the chart's application, such as those of its Helm values.
+import { computed, effect } from "@preact/signals";
+import { ask } from "../engine/client.ts";
+import { messageOf } from "../engine/errors.ts";
 import type { Json } from "../engine/types.ts";
-import { about } from "./about.ts";
 import { chart, CUSTOM } from "./chart.ts";
 import { CHART_KEY } from "./chart-id.ts";
-import { accept, context, isAccepted } from "./draft.ts";
-import { keysOf, objectOf, valueAt } from "./json.ts";
-import { values } from "./results.ts";
+import { annotateWork, changeWork, draft, work } from "./draft.ts";
+import { keysOf, objectOf, pointer, valueAt } from "./json.ts";
+import { notify } from "./notice.ts";
+import { hasSyntaxError, isBusy, values } from "./results.ts";
 import { computedList } from "./steady.ts";
 
 /** The ID of the button that moves them. */
@@ -13,23 +16,45 @@ export const MOVE_BUTTON = "move-below-custom";
 
 const keysAt = (value: Json | undefined, path: string): string[] => Object.keys(objectOf(valueAt(value, path)));
 
-/** Returns the top-level keys that the chart has below `custom`. None unless they outnumber the keys for which `isForDatabase` holds. */
-export function applicationKeys(imported: Json, isForDatabase: (key: string) => boolean): string[] {
-  const [own, keys] = [chart.value, keysAt(imported, "")];
-  if (own === null || keys.includes(CUSTOM) || typeof valueAt(imported, CHART_KEY) === "string") return [];
+/** The keys that the chart has below `custom`. */
+const applicationKeys = computed(() => {
+  const own = chart.value;
+  if (own === null) return [];
   const commented = own.commented.flatMap(({ path }) => (keysOf(path)[0] === CUSTOM ? keysOf(path).slice(1, 2) : []));
-  const known = new Set([...keysAt(own.values, `/${CUSTOM}`), ...keysAt(own.schema, "/properties"), ...commented]);
-  const found = keys.filter((key) => known.has(key));
-  return found.length > keys.filter((key) => !known.has(key) && isForDatabase(key)).length ? found : [];
-}
+  return [...keysAt(own.values, `/${CUSTOM}`), ...keysAt(own.schema, "/properties"), ...commented];
+});
+const topKeys = computedList(() => keysAt(values.value, "").filter((key) => key !== CUSTOM && pointer([key]) !== CHART_KEY));
 
-const doubt = (): string => `database ${context.value.import?.id}`;
-
-/** The keys of the import about which the user must still say what they are for. */
+/** The keys about which the user must still say what they are for. Keys that came together with such a key share its answer. */
 export const misplacedKeys = computedList(() => {
-  if (chart.value === null || isAccepted(doubt())) return [];
-  const settings = keysAt(about.value?.schema, "/properties");
-  return applicationKeys(context.value.import?.values ?? null, (key) => settings.includes(key)).filter((key) => keysAt(values.value, "").includes(key));
+  const known = work.value.databaseKeys;
+  const unknown = known === null ? [] : topKeys.value.filter((key) => !known.includes(key));
+  return unknown.some((key) => applicationKeys.value.includes(key)) ? unknown : [];
 });
 
-export const keepMisplaced = (): void => accept(doubt());
+/** Records the keys that need no question. A key that the user removes is asked about again when it returns. */
+export function followKeys(): void {
+  effect(() => {
+    if (chart.value === null || isBusy.value || hasSyntaxError.value) return;
+    const databaseKeys = topKeys.value.filter((key) => !misplacedKeys.value.includes(key));
+    if (JSON.stringify(databaseKeys) !== JSON.stringify(work.value.databaseKeys)) annotateWork({ databaseKeys });
+  });
+}
+
+export const keepMisplaced = (): void => changeWork({ databaseKeys: topKeys.peek() });
+
+export async function moveMisplaced(): Promise<void> {
+  const before = draft.peek();
+  try {
+    const text = await ask("nest", { text: before.text, keys: misplacedKeys.peek(), below: CUSTOM });
+    const [moved = null] = await ask("parse", text);
+    if (draft.peek() !== before) return;
+    const { origin, cluster } = work.peek();
+    // The import counts as if it had the keys there.
+    const isImport = origin.kind === "file" && origin.text === before.text;
+    const asImported = isImport && { origin: { ...origin, text }, cluster: cluster.kind === "undecided" ? { ...cluster, values: moved } : cluster };
+    changeWork({ draft: { ...before, text }, ...asImported });
+  } catch (error) {
+    notify(messageOf(error) ?? "");
+  }
+}

@@ -5,9 +5,8 @@ import { messageOf, Superseded } from "../engine/errors.ts";
 import type { Commands, Planned, PlanVerdict } from "../engine/types.ts";
 import { commandsOf, manifestsOf } from "./answers.ts";
 import { hasChart } from "./charts.ts";
-import { hasPastedManifests, pastedManifests } from "./comparison.ts";
 import { type Draft, draft } from "./draft.ts";
-import { existingValues, isRunning, isStateKnown, isUndecided, runningChart } from "./existing.ts";
+import { existingValues, hasPastedManifests, isRunning, isStateKnown, pastedObjects, runningChart } from "./existing.ts";
 import { afterPause } from "./pause.ts";
 import { isBusy, isOutdated } from "./results.ts";
 
@@ -35,8 +34,8 @@ export interface Baseline {
 /** The state of the running cluster. Null if there is none, or if the page lacks its values or its chart. */
 export const baseline = computed<Baseline | null>(() => {
   const values = JSON.stringify(existingValues.value ?? {});
-  if (hasPastedManifests.value) return { values, manifests: pastedManifests.value };
-  const isKnown = isRunning.value && !isUndecided.value && existingValues.value !== null && hasChart(runningChart.value);
+  if (pastedObjects.value !== null) return { values, manifests: pastedObjects.value.text };
+  const isKnown = isRunning.value && existingValues.value !== null && hasChart(runningChart.value);
   return isKnown ? { values, chart: runningChart.value, manifests: null } : null;
 });
 
@@ -71,7 +70,7 @@ export type ChangeVerdict = PlanVerdict | "same" | "unknown" | "planning" | "inv
 
 /** The effect of the present values on the running cluster. Null for a new cluster. */
 export const verdict = computed<ChangeVerdict | null>(() => {
-  if (isUndecided.value || !(isRunning.value || hasPastedManifests.value)) return null;
+  if (!isRunning.value && !hasPastedManifests.value) return null;
   if (isOutdated.value) return "invalid";
   const { planned, failure, isOutdated: isEarlier } = planning.value;
   if (baseline.value === null || failure !== null) return "unknown";

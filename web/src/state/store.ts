@@ -3,6 +3,7 @@
 // Each tab has its own copy, so that two tabs don't overwrite each other. A new tab starts with the copy that was stored last.
 // All pages of a host share its storage, so the page of a hosted chart has keys of its own.
 import { effect, type ReadonlySignal, untracked } from "@preact/signals";
+import type { Json } from "../engine/types.ts";
 import { hostedName } from "./host.ts";
 
 /** The storage of this tab. */
@@ -13,9 +14,9 @@ export const NEW_TABS = (): Storage => localStorage;
 const SHARED_PREFIX = "rqchart.";
 const PREFIX = hostedName === null ? SHARED_PREFIX : `rqchart ${location.pathname.replace(/[^/]*$/, "")} ${hostedName} `;
 
-function read(storage: () => Storage, key: string, prefix = PREFIX): unknown {
+export function read(storage: () => Storage, key: string, prefix = PREFIX): Json {
   try {
-    return JSON.parse(storage().getItem(prefix + key) ?? "null");
+    return JSON.parse(storage().getItem(prefix + key) ?? "null") as Json;
   } catch {
     return null;
   }
@@ -30,7 +31,7 @@ function takeOverShared(storage: () => Storage): void {
   if (!isOurs("document") || read(storage, "document") !== null || read(storage, "moved") !== null) return;
   const keys = Object.keys(storage()).filter((key) => key.startsWith(SHARED_PREFIX)).map((key) => key.slice(SHARED_PREFIX.length));
   // These have other drafts, which may be for other charts.
-  const own = keys.filter((key) => key !== "left" && (key !== "earlier" || isOurs(key)));
+  const own = keys.filter((key) => !["left", "visits", "previous"].includes(key) && (key !== "earlier" || isOurs(key)));
   for (const key of own) {
     const isCopied = write(storage, key, storage().getItem(SHARED_PREFIX + key) ?? "null");
     if (isCopied && !isImported && key !== "theme") storage().removeItem(SHARED_PREFIX + key);
@@ -39,8 +40,8 @@ function takeOverShared(storage: () => Storage): void {
 }
 
 /** Returns a stored value, or null if there is none or it is invalid. */
-export function load<T>(key: string, isValid: (value: unknown) => value is T): T | null {
-  return [THIS_TAB, NEW_TABS].map((storage) => read(storage, key)).find(isValid) ?? null;
+export function load<T>(key: string, isValid: (value: unknown) => value is T, storages = [THIS_TAB, NEW_TABS]): T | null {
+  return storages.map((storage): unknown => read(storage, key)).find(isValid) ?? null;
 }
 
 let isCleared = false;
@@ -61,6 +62,10 @@ if (hostedName !== null) [THIS_TAB, NEW_TABS].forEach(takeOverShared);
 export function save(key: string, value: unknown, storages = [THIS_TAB, NEW_TABS]): boolean {
   const json = JSON.stringify(value);
   return storages.every((storage) => write(storage, key, json));
+}
+
+export function remove(keys: readonly string[], storage: () => Storage): void {
+  for (const key of keys) if (read(storage, key) !== null) storage().removeItem(PREFIX + key);
 }
 
 /** Deletes everything that was stored. From then on nothing is stored until the page is loaded again. */

@@ -4,14 +4,14 @@ import type { Finding } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
 import { chart } from "./chart.ts";
 import { THROWN } from "./chart-findings.ts";
-import { imported } from "./comparison.ts";
 import { data, dataBytes, dataText, source } from "./data.ts";
+import { origin } from "./draft.ts";
 import { isPreparingEdits } from "./edits.ts";
 import { has, isFilled } from "./features.ts";
 import { dotted, isWithin, valueAt } from "./json.ts";
 import { openDoubts } from "./lint.ts";
 import { misplacedKeys, MOVE_BUTTON } from "./misplaced.ts";
-import { missingValues } from "./omitted.ts";
+import { INCOMPLETE, isIncomplete, missingValues } from "./omitted.ts";
 import { namedChartState } from "./package.ts";
 import { allValues, capacity, checkedDraft, errors, findings, isOutdated } from "./results.ts";
 import { samples } from "./samples.ts";
@@ -55,7 +55,7 @@ function dataTasks(): Task[] {
   const from = source.value;
   const hasStore = has(allValues.value, "scheduled-s3", "scheduled-remote") || isFilled(allValues.value, "/backup/scheduled/volume/existingClaim");
   // The sender of a link has chosen the sizes.
-  const isSized = imported.value?.name === TEXT.share.link && isFilled(allValues.value, "/storage/size");
+  const isSized = origin.value.kind === "link" && isFilled(allValues.value, "/storage/size");
   return [
     dataBytes.value === 0 && ((from !== null && !isSized) || data.value.amount.trim() !== "") && { text: TEXTS.amount, input: INPUTS.amount },
     shortage.value !== null && { text: shortage.value, input: INPUTS.amount },
@@ -93,8 +93,9 @@ export const tasks = computed<readonly Task[]>(() => {
   const isOtherChart = chart.value !== null && namedChartState.value === "other";
   return [
     ...(isOtherChart ? [{ text: TEXTS.otherChart, dialog: "import" as const }] : []),
+    ...(isIncomplete.value ? [{ text: TEXTS.incomplete, path: "", doubt: INCOMPLETE }] : []),
     ...(misplacedKeys.value.length > 0 ? [{ text: TEXTS.misplaced, button: MOVE_BUTTON }] : []),
-    ...missing.map((path) => ({ text: TEXTS.omitted(titleOf(path)), dialog: "secrets" as const })),
+    ...missing.map((path) => ({ text: TEXTS.omitted(titleOf(path), origin.value.kind === "link"), dialog: "secrets" as const })),
     ...empty.map((path) => ({ text: TEXTS.empty(titleOf(path)), path })),
     ...wrong.map(taskFor),
     ...dataTasks(),

@@ -1,66 +1,42 @@
-// Drafts that were open under earlier addresses. Going back to such an address restores the draft with its comments and secrets,
+// The work that was open under earlier addresses. Going back to such an address restores it with its comments and secrets,
 // which links don't contain.
-import { signal } from "@preact/signals";
-import { type Context, isContext, NO_DATA } from "./context.ts";
-import { context, type Draft, draft, isBlank, isDraft, isLinked, isText, link, NEW_CLUSTER, replaceDraft, setLink } from "./draft.ts";
-import { isObject } from "./json.ts";
+import { forThisTab } from "./concealed.ts";
+import { replaceWork, work } from "./draft.ts";
+import { keepWork, previousWorks } from "./previous.ts";
 import { load, save, THIS_TAB } from "./store.ts";
-
-interface Visit {
-  readonly link: string;
-  readonly document: Draft;
-  /** Whether the draft was a link's and unchanged. */
-  readonly isLinked: boolean;
-  /** Absent if an earlier version of the page has stored the visit. */
-  readonly context?: unknown;
-}
-const areVisits = (value: unknown): value is Visit[] =>
-  Array.isArray(value) && value.every((visit) => isObject(visit) && isText(visit["link"]) && isDraft(visit["document"]));
+import { link, setLink } from "./storing.ts";
+import { firstWork, succeeding, type Work } from "./work.ts";
+import { areKeyed, fromStored, MAX_COPY } from "./work-format.ts";
 
 const MAX_VISITS = 10;
-/** Longer texts aren't stored a second time. */
-export const MAX_COPY = 200_000;
 
-let visits = load("left", areVisits) ?? [];
-/** The user's last draft that a link has replaced. */
-export const replacedDraft = signal(load("earlier", isDraft));
+/** By their links, the latest first. */
+let visits = (load("visits", areKeyed) ?? []).map(([address, stored]) => [address, fromStored(stored)] as const);
 
-function remember(before: Draft): void {
-  const address = link ?? "";
-  visits = [{ link: address, document: before, isLinked, context: context.peek() }, ...visits.filter((visit) => visit.link !== address).slice(0, MAX_VISITS - 1)];
-  save("left", visits.filter((visit) => visit.document.text.length < MAX_COPY), [THIS_TAB]);
+function replace(to: Work, address: string, options: { isOld?: boolean } = {}): void {
+  const left = link ?? "";
+  visits = [[left, work.peek()] as const, ...visits.filter(([other]) => other !== left)].slice(0, MAX_VISITS);
+  const stored = visits.filter(([, { draft }]) => draft.text.length < MAX_COPY).map(([other, one]) => [other, forThisTab(one)]);
+  save("visits", stored, [THIS_TAB]);
+  keepWork();
+  setLink(address, to.draft);
+  replaceWork(to, options);
 }
 
-const contextOf = (visit: Visit | undefined): Partial<Context> => (isContext(visit?.context) ? visit.context : { data: NO_DATA });
+export const openLinked = (linked: Work, address: string): void => replace(succeeding(work.peek(), { ...linked, isLinked: true }), address);
 
-function replace(to: Draft, address: string, options: { isFromLink: boolean; isOld?: boolean; context: Partial<Context> }): void {
-  const before = draft.peek();
-  remember(before);
-  if (!isBlank(before.text) && before.text !== to.text && !isLinked) {
-    replacedDraft.value = before;
-    save("earlier", before);
-  }
-  setLink(address, to);
-  replaceDraft(to, options);
-}
-
-/** Opens the draft of a link. `source` is the kind of database that it brings in. */
-export const openLinked = (linked: Draft, address: string, source = NO_DATA.source, omitted?: Context["omitted"]): void =>
-  replace(linked, address, { isFromLink: true, context: { data: { ...NO_DATA, source }, omitted } });
-
-/** Restores the draft that was open under a link. Returns false if there was none. */
+/** Restores the work that was open under a link. Returns false if there was none. */
 export function restoreVisit(address: string): boolean {
-  const visit = visits.find((one) => one.link === address);
-  if (visit === undefined) return false;
-  replace(visit.document, address, { isFromLink: visit.isLinked, context: contextOf(visit) });
-  return true;
+  const [, visited] = visits.find(([other]) => other === address) ?? [];
+  if (visited !== undefined) replace(visited, address);
+  return visited !== undefined;
 }
 
-/** Replaces an unchanged draft of a link by the user's own last draft. Returns false if the user's own draft is open. */
+/** Replaces the unchanged work of a link by the user's own last work. Returns false if the user's own work is open. */
 export function restoreOwn(): boolean {
-  if (!isLinked) return false;
-  const own = visits.find((visit) => !visit.isLinked);
+  if (!work.peek().isLinked) return false;
+  const [address = "", own = previousWorks.peek()[0]?.[1] ?? firstWork()] = visits.find(([, { isLinked }]) => !isLinked) ?? [];
   // Another tab may have newer work.
-  replace(own?.document ?? replacedDraft.peek() ?? NEW_CLUSTER, own?.link ?? "", { isFromLink: false, isOld: true, context: contextOf(own) });
+  replace(own, address, { isOld: true });
   return true;
 }

@@ -1,7 +1,7 @@
 // The step that creates the Secrets with the passwords and keys from values of the official chart.
-import { signal } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 import { release } from "../state/draft.ts";
-import { movedSecrets } from "../state/existing.ts";
+import { move } from "../state/existing.ts";
 import { dialog } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { download } from "../ui/download.ts";
@@ -11,6 +11,7 @@ import { FileButton, Step } from "./step.tsx";
 const { movedSecrets: TEXTS } = TEXT.install;
 const FILE = "secrets.yaml";
 
+const movedSecrets = computed(() => move.value?.secrets ?? "");
 /** The manifests that were downloaded last. */
 const downloaded = signal("");
 

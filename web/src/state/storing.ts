@@ -1,0 +1,76 @@
+// Stores the open work: whole for this tab, and without its passwords for new tabs.
+import { signal } from "@preact/signals";
+import { checkEarlier, forOtherTabs, forThisTab, releasePasswords } from "./concealed.ts";
+import { changedWork, replacements, storedWork, work } from "./draft.ts";
+import { isObject } from "./json.ts";
+import { load, NEW_TABS, onChange, save, THIS_TAB } from "./store.ts";
+import type { Draft, Work } from "./work.ts";
+import { isStoredWork } from "./work-format.ts";
+
+const hasLink = (value: unknown): value is { link?: string } => isObject(value);
+/** The link of the draft, once the address has it. */
+export let link = (load("linked", hasLink) ?? storedWork)?.link;
+/** The draft that `link` was made for. The link follows changes with a delay. */
+let linkedDraft: Draft | null = null;
+/** Whether this tab has changes that new tabs should start with. If not, another tab may have stored something newer. */
+let hasNewWork = false;
+
+/** Whether the browser can store the work. */
+export const isStored = signal(true);
+/** The work is stored after a pause of this many milliseconds, because storing takes longer than a keystroke. */
+const STORE_DELAY = 250;
+let storeTimer = 0;
+
+function storeSoon(): void {
+  clearTimeout(storeTimer);
+  storeTimer = setTimeout(store, STORE_DELAY);
+}
+
+let lastCopy: Promise<void> = Promise.resolve();
+
+async function storeForNewTabs(now: Work, ownLink: string | undefined): Promise<void> {
+  const copy = await forOtherTabs(now, load("document", isStoredWork, [NEW_TABS]));
+  if (!save("document", { ...copy, link: ownLink }, [NEW_TABS])) isStored.value = false;
+}
+
+function store(): void {
+  clearTimeout(storeTimer);
+  storeTimer = 0;
+  const now = work.peek();
+  // A new tab may only use the link if it was made for exactly this draft.
+  const ownLink = linkedDraft === now.draft ? link : undefined;
+  save("linked", { link }, [THIS_TAB]);
+  isStored.value = save("document", { ...forThisTab(now), link: ownLink }, [THIS_TAB]);
+  // New tabs don't start with the draft of a link, unless the user has changed it. The page reports an engine that has failed.
+  if (hasNewWork && !now.isLinked) lastCopy = lastCopy.then(async () => storeForNewTabs(now, ownLink)).catch(() => undefined);
+  hasNewWork &&= ownLink === undefined;
+}
+
+/** Records that the address has the link of a draft. */
+export function setLink(to: string, of: Draft): void {
+  [link, linkedDraft] = [to, of];
+  storeSoon();
+}
+
+/** Records that the user has the passwords of the work in a file. */
+export function markDownloaded(): void {
+  if (!work.peek().isEarlier) return;
+  releasePasswords(work.peek());
+  hasNewWork = true;
+  store();
+}
+
+export function followWork(): void {
+  const check = (): void => void checkEarlier(work.peek()).catch(() => null);
+  check();
+  onChange(replacements, check);
+  onChange(work, storeSoon);
+  onChange(changedWork, (changed) => {
+    hasNewWork = changed !== null;
+  });
+  for (const event of ["pagehide", "visibilitychange"]) {
+    addEventListener(event, () => {
+      if (storeTimer !== 0) store();
+    });
+  }
+}
