@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
-import { call, page, skip } from "./state.mjs";
+import { call, openDraft, page, skip } from "./state.mjs";
 
 const RELEASE = { name: "prod", namespace: "data" };
 const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
@@ -46,7 +46,7 @@ const UNUSUAL = {
 
 /** Pastes a cluster into an empty page. Returns its objects and the values that the page has taken from them. */
 async function pasteCluster(values) {
-  page.replaceDraft(page.NEW_CLUSTER);
+  openDraft(page.NEW_CLUSTER);
   const old = call("manifests", { release: RELEASE, text: JSON.stringify(values) }).stream;
   await page.openRunning(old);
   await page.whenChecked();
@@ -80,7 +80,7 @@ const at = (path) => page.valueAt(page.values.value, path);
 
 describe("a new cluster", { skip }, () => {
   const begin = () => {
-    page.replaceDraft(page.NEW_CLUSTER);
+    openDraft(page.NEW_CLUSTER);
     return page.whenChecked();
   };
   const backups = () => page.QUESTIONS.find(({ paths }) => paths.includes("/backup"));
@@ -143,7 +143,8 @@ describe("a new cluster", { skip }, () => {
   it("has the database of a link only while that link is open", async () => {
     await begin();
     page.setData({ source: "file", file: "mine.db" });
-    page.openLinked({ release: RELEASE, text: "" }, "v=1", page.readChoices("?data=store").data);
+    const data = { ...page.NO_DATA, source: page.readChoices("?data=store").data };
+    page.openLinked(page.newWork({ release: RELEASE, text: "" }, { kind: "link" }, { data }), "v=1");
     assert.deepEqual(page.source.value, { kind: "store", name: "" });
     page.restoreOwn();
     assert.deepEqual(page.source.value, { kind: "file", name: "mine.db" });
@@ -221,7 +222,7 @@ describe("a new cluster", { skip }, () => {
 
 describe("who gets in", { skip }, () => {
   async function begin(values) {
-    page.replaceDraft({ ...page.NEW_CLUSTER, text: JSON.stringify(values) });
+    openDraft({ ...page.NEW_CLUSTER, text: JSON.stringify(values) });
     await page.whenChecked();
   }
   const choose = (question, title) => give(question, question.answers.find((answer) => answer.title.endsWith(title)));

@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { deflateRawSync } from "node:zlib";
 import { RQCHART } from "./page.mjs";
 import { temporaryFolder } from "./temporary.mjs";
 
@@ -31,3 +32,7 @@ export async function paste(page, text) {
 
 /** Gives an answer in the quick start. */
 export const answer = (page, name) => page.getByRole("radio", { name }).check();
+
+/** Returns a link as released pages have made it. */
+export const linkTo = (release, values, { isRunning = false } = {}) =>
+  `v=1,${isRunning ? "running," : ""}s=${deflateRawSync(JSON.stringify({ release, values })).toString("base64url")}`;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { describe, it } from "node:test";
-import { call, page, skip } from "./state.mjs";
+import { call, openDraft, page, skip } from "./state.mjs";
 
 const RELEASE = { name: "prod", namespace: "data" };
 const applied = (values, changes) => changes.reduce((all, change) => page.applyEdit(all, change) ?? {}, values);
@@ -58,7 +58,7 @@ const ACCEPTED_RISK = /openTo[^}]*"all"|allowAny|allowPlain/;
 const RISKY = ["Only pods of the same namespace get in, and can change all data.", "Encrypt the backups"];
 
 async function open(values) {
-  page.setDraft({ release: RELEASE, text: JSON.stringify(values) });
+  openDraft({ release: RELEASE, text: JSON.stringify(values) });
   await page.whenChecked();
 }
 

@@ -1,17 +1,15 @@
 // A cluster that runs: the question after an import, the verdict, and the way in which each tool makes the change.
 import assert from "node:assert/strict";
 import { before, describe, it } from "node:test";
-import { call, page, skip } from "./state.mjs";
+import { call, openDraft, page, skip } from "./state.mjs";
 
 const RELEASE = { name: "prod", namespace: "data" };
 const render = (text) => call("manifests", { release: RELEASE, text }).stream;
 const at = (path) => page.valueAt(page.values.value, path);
 
 function begin() {
-  page.pastedManifests.value = "";
   page.chosenTool.value = null;
-  page.replaceDraft(page.NEW_CLUSTER);
-  page.setData({ amount: "" });
+  openDraft(page.NEW_CLUSTER);
   return page.whenChecked();
 }
 
@@ -23,7 +21,7 @@ async function importValues(text) {
 
 async function importRunning(text, isExact = true) {
   await importValues(text);
-  page.confirmImport(RELEASE, isExact);
+  page.answerRunning(RELEASE, isExact);
   await page.whenChecked();
 }
 
@@ -56,7 +54,7 @@ describe("a cluster that may run", { skip }, () => {
     await importValues("replicas: 3\n");
     await typeData("300");
     assert.deepEqual([page.isUndecided.value, page.values.value], [true, { replicas: 3 }]);
-    page.answerRunning(false);
+    page.answerNew();
     await typeData("300");
     assert.deepEqual([page.verdict.value, at("/storage/size")], [null, "5Gi"]);
   });
