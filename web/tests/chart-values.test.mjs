@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 import { BOOKKEEPING, CLOUD, pack } from "./charts.mjs";
 import { RQCHART } from "./page.mjs";
-import { call, page, skip as withoutEngine } from "./state.mjs";
+import { call, openDraft, page, skip as withoutEngine } from "./state.mjs";
 
 const skip = withoutEngine || (RQCHART === undefined && "skipped: the program is not built");
 const pathsOf = (settings) => settings.map(({ path }) => path.replace("/custom/", ""));
@@ -13,9 +13,9 @@ const read = (schema, custom = {}) => page.readOwnSettings({ name: "app", schema
 const essentialsOf = (root) => [...page.requiredIn(root), ...page.markedIn(root)];
 
 async function open(text = "", draft = page.NEW_CLUSTER, chart = BOOKKEEPING) {
-  page.replaceDraft(draft);
+  openDraft(draft);
   await page.importFile(new File([readFileSync(pack(chart))], "chart.tgz"));
-  page.replaceDraft({ text });
+  openDraft({ ...page.draft.value, text });
   await page.whenChecked();
 }
 

@@ -278,7 +278,7 @@ describe("the tab Install", () => {
       assert.ok((await take("Chart package with these values")).equals(readFileSync(join(folder, name, archive))), `${name}: ${archive}`);
     }
     await importValues(page, "replicas: 5\n");
-    assert.equal((await take("values.yaml")).toString(), "replicas: 5\n");
+    assert.match((await take("values.yaml")).toString(), /^# For the release rqlite .*\nreplicas: 5\n$/);
   }, { skip: skipWithoutProgram });
 
   test("copies commands", async (page) => {

@@ -58,7 +58,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
       const download = await downloadBy(page, "Download");
       assert.equal(download.suggestedFilename(), "values.yaml");
       const values = (await contentOf(download)).toString();
-      assert.ok(values.startsWith("# The release prod runs already in the namespace data.") && values.includes(APPLY), values);
+      assert.ok(values.includes("\n# The release prod runs already in the namespace data.") && values.includes(APPLY), values);
       await page.locator(".install").getByText(APPLY).scrollIntoViewIfNeeded();
       await expectCount(page.getByText("kubectl apply -f prod.yaml"), 0);
       await expectTitles(page.locator(".checklist > li > h2"), ["Download your values", "Change the running cluster", "Connect", "Test the backup", "Connect your application"]);

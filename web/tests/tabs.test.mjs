@@ -79,7 +79,7 @@ describe("a link that the user doesn't change", () => {
     await other.reload();
     await ready(other);
     await other.locator("summary", { hasText: "Examples" }).click();
-    await other.getByRole("button", { name: "Use Previous values" }).click();
+    await other.getByRole("button", { name: "Use Previous values of rqlite in default" }).click();
     await expectValues(other, WORK);
   });
 

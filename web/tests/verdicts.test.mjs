@@ -249,7 +249,7 @@ test("values for the database stay where they are", async (page, { url }) => {
   await expectText(readiness(page), /^Not ready to apply$/);
   await press(page, "They are for the database");
   await expectText(readiness(page), /^Ready to apply$/);
-  await importValues(page, "formation: parallel\nreplicas: 5\n");
+  await importValues(page, "replicas: 5\ncustom: { replicas: 2 }\n");
   await expectText(readiness(page), /^Ready to apply$/);
 }, options);
 
