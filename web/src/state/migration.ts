@@ -5,7 +5,8 @@ import { NEW_TABS, read, remove, save, THIS_TAB } from "./store.ts";
 import { type Cluster, type Draft, isBlank, newWork, NO_CLUSTER, NO_DATA, type Work } from "./work.ts";
 import { isData, isDraft, isStoredWork, toStored } from "./work-format.ts";
 
-const OLD_KEYS = ["context", "data", "running", "running.values", "move", "import.answer", "imported", "updated", "earlier", "left"];
+/** `running` stays, because a tab that isn't migrated yet may need it. */
+const OLD_KEYS = ["context", "data", "running.values", "move", "import.answer", "imported", "updated", "earlier", "left"];
 
 type Read = (key: string) => Json;
 const textOf = (value: Json | undefined): string | undefined => (isText(value) ? value : undefined);
@@ -51,7 +52,7 @@ function entriesOf(storage: () => Storage): [key: string, value: unknown][] {
     const linked = objectOf(read(storage, "linked") ?? document);
     entries.push(["document", { ...toStored(openWorkOf(document, linked, old)), link: textOf(objectOf(document)["link"]) }]);
   }
-  if (isDraft(earlier)) entries.push(["previous", [["earlier", toStored(workOf(earlier, {}, false, old))], ...[read(storage, "previous") ?? []].flat()]]);
+  if (isDraft(earlier)) entries.push(["previous", [[`${earlier.release.name} ${earlier.text.length}`, toStored(workOf(earlier, {}, false, old))], ...[read(storage, "previous") ?? []].flat()]]);
   if (Array.isArray(left)) {
     const visits = left.map(objectOf).flatMap(({ link, document: draft, context, isLinked }) => (isDraft(draft) ? [[link, toStored(workOf(draft, objectOf(context), isLinked, old))]] : []));
     entries.push(["visits", visits]);

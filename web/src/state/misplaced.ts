@@ -8,7 +8,7 @@ import { CHART_KEY } from "./chart-id.ts";
 import { annotateWork, changeWork, draft, work } from "./draft.ts";
 import { keysOf, objectOf, pointer, valueAt } from "./json.ts";
 import { notify } from "./notice.ts";
-import { hasSyntaxError, isBusy, values } from "./results.ts";
+import { checkedDraft, hasSyntaxError, parsedValues } from "./results.ts";
 import { computedList } from "./steady.ts";
 
 /** The ID of the button that moves them. */
@@ -23,7 +23,7 @@ const applicationKeys = computed(() => {
   const commented = own.commented.flatMap(({ path }) => (keysOf(path)[0] === CUSTOM ? keysOf(path).slice(1, 2) : []));
   return [...keysAt(own.values, `/${CUSTOM}`), ...keysAt(own.schema, "/properties"), ...commented];
 });
-const topKeys = computedList(() => keysAt(values.value, "").filter((key) => key !== CUSTOM && pointer([key]) !== CHART_KEY));
+const topKeys = computedList(() => keysAt(parsedValues.value, "").filter((key) => key !== CUSTOM && pointer([key]) !== CHART_KEY));
 
 /** The keys about which the user must still say what they are for. Keys that came together with such a key share its answer. */
 export const misplacedKeys = computedList(() => {
@@ -35,7 +35,7 @@ export const misplacedKeys = computedList(() => {
 /** Records the keys that need no question. A key that the user removes is asked about again when it returns. */
 export function followKeys(): void {
   effect(() => {
-    if (chart.value === null || isBusy.value || hasSyntaxError.value) return;
+    if (chart.value === null || checkedDraft.value !== draft.value || hasSyntaxError.value) return;
     const databaseKeys = topKeys.value.filter((key) => !misplacedKeys.value.includes(key));
     if (JSON.stringify(databaseKeys) !== JSON.stringify(work.value.databaseKeys)) annotateWork({ databaseKeys });
   });

@@ -4,7 +4,7 @@ import { forOtherTabs, forThisTab } from "./concealed.ts";
 import { draft as openDraft, replaceWork, work } from "./draft.ts";
 import { isEqual } from "./json.ts";
 import { load, NEW_TABS, save, THIS_TAB } from "./store.ts";
-import { type Draft, isBlank, type Work } from "./work.ts";
+import { type Draft, isBlank, succeeding, type Work } from "./work.ts";
 import { areKeyed, fromStored, isStoredWork, type Keyed } from "./work-format.ts";
 
 const MAX_WORKS = 50;
@@ -20,7 +20,7 @@ function loadAll(): [key: string, work: Work][] {
 /** By their keys, the latest first. */
 export const previousWorks = signal(loadAll());
 /** The key of the one that is open again, as after going back. */
-const openKey = computed(() => previousWorks.value.find(([, { draft }]) => isSameDraft(draft, openDraft.value))?.[0]);
+export const openKey = computed(() => previousWorks.value.find(([, { draft }]) => isSameDraft(draft, openDraft.value))?.[0]);
 export const otherWorks = computed(() => previousWorks.value.filter(([key]) => key !== openKey.value));
 
 /** Another tab may have changed the list, so it is read again. */
@@ -52,5 +52,5 @@ export function keepWork(): void {
 export function restorePrevious(key: string, previous: Work): void {
   discard(key);
   keepWork();
-  replaceWork(previous);
+  replaceWork(succeeding(work.peek(), previous));
 }

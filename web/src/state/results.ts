@@ -44,7 +44,7 @@ export const findings = computed(() => {
 export const errors = computed(() => findings.value.filter((finding) => finding.severity === "error"));
 
 /** The values in the text. While it has a syntax error, the last values without one. */
-const parsedValues = signal<Json>({});
+export const parsedValues = signal<Json>({});
 /** The values with all pending edits. The form shows and changes these. */
 export const values = computed(() => pendingEdits.value.reduce((all, edit) => applyEdit(all, edit) ?? {}, parsedValues.value));
 /** The same over the values of the chart. */

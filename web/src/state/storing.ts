@@ -3,6 +3,7 @@ import { signal } from "@preact/signals";
 import { checkEarlier, forOtherTabs, forThisTab, releasePasswords } from "./concealed.ts";
 import { changedWork, replacements, storedWork, work } from "./draft.ts";
 import { isObject } from "./json.ts";
+import { discard, openKey } from "./previous.ts";
 import { load, NEW_TABS, onChange, save, THIS_TAB } from "./store.ts";
 import type { Draft, Work } from "./work.ts";
 import { isStoredWork } from "./work-format.ts";
@@ -56,6 +57,8 @@ export function setLink(to: string, of: Draft): void {
 export function markDownloaded(): void {
   if (!work.peek().isEarlier) return;
   releasePasswords(work.peek());
+  const copy = openKey.peek();
+  if (copy !== undefined) discard(copy);
   hasNewWork = true;
   store();
 }

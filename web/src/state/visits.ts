@@ -20,10 +20,10 @@ function replace(to: Work, address: string, options: { isOld?: boolean } = {}): 
   save("visits", stored, [THIS_TAB]);
   keepWork();
   setLink(address, to.draft);
-  replaceWork(to, options);
+  replaceWork(succeeding(work.peek(), to), options);
 }
 
-export const openLinked = (linked: Work, address: string): void => replace(succeeding(work.peek(), { ...linked, isLinked: true }), address);
+export const openLinked = (linked: Work, address: string): void => replace({ ...linked, isLinked: true }, address);
 
 /** Restores the work that was open under a link. Returns false if there was none. */
 export function restoreVisit(address: string): boolean {
