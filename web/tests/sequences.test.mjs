@@ -120,7 +120,7 @@ async function check(page) {
   assert.equal(values.includes("rqchart apply"), bar.includes("runs already in"), bar);
   assert.equal(manifests, render(release.name, values, "--namespace", release.namespace).toString());
   const running = RELEASES.find((one) => idOf(one) === idOf(release));
-  assert.deepEqual(RELEASES.filter((one) => one !== running && values.includes(one.size)), [], values);
+  assert.deepEqual(RELEASES.filter((one) => one !== running && values.includes(one.size)).map(idOf), [], values);
   if (pasted !== "") assert.equal(pasted, objectsOf(running));
 
   const [, verdict] = Object.entries(VERDICTS).find(([words]) => bar.includes(words)) ?? [];

@@ -115,8 +115,8 @@ describe("the objects of one release", () => {
       await namespaceOf(page).fill("staging");
       await expectText(bar(page), /No change/);
       await namespaceOf(page).fill("prod");
-      await press(page, "Move the rows of shop in staging to it");
-      await expectText(page.locator(".plan-steps"), /--namespace prod/);
+      await press(page, "No, move the rows of shop in staging to it");
+      await expectText(page.locator(".plan-steps"), /rqchart restore shop -n prod/);
     }, { ...options, ...device });
   }
 });

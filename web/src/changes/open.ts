@@ -2,14 +2,15 @@
 import { batch, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
+import { chart } from "../state/chart.ts";
 import { changeWork, draft, origin, release, replacements, replaceWork, withRelease, work } from "../state/draft.ts";
 import { edit } from "../state/edits.ts";
-import { cluster, compareWithCluster, hasPastedManifests, isRunning, move } from "../state/existing.ts";
+import { compareWithCluster, hasPastedManifests, isRunning, move } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
 import { keepWork } from "../state/previous.ts";
 import { onChange } from "../state/store.ts";
 import { showResult } from "../state/views.ts";
-import { type Cluster, isBlank, isSameRelease, NEW_CLUSTER, newWork, type Objects, type ReleaseName, withoutObjects } from "../state/work.ts";
+import { type Cluster, isBlank, isSameRelease, NEW_CLUSTER, newWork, type Objects, releaseNameFor, withoutObjects } from "../state/work.ts";
 import { TEXT } from "../text.ts";
 
 /** A pasted text that the work doesn't have: it is still being read, or it can't be used. */
@@ -49,18 +50,19 @@ function withdrawFormation(objects: string): void {
   if (isProposed && /podManagementPolicy\W+OrderedReady/.test(objects)) edit({ path: "/formation", value: undefined, undoStep: "objects" });
 }
 
-/** Returns the release that the values are known to belong to. */
-function ownerOfValues(): ReleaseName | undefined {
-  const known = cluster.peek();
-  return known.kind === "pasted" ? known.objects.release : "release" in known ? known.release : undefined;
+/** Whether the values are known to belong to the draft's release. A design that has kept the page's names is for any release. */
+function isBound(): boolean {
+  const named = origin.peek().release;
+  const usual = { name: releaseNameFor(chart.peek()), namespace: NEW_CLUSTER.release.namespace };
+  return isRunning.peek() || (named !== undefined && isSameRelease(named, release.peek()) && !isSameRelease(named, usual));
 }
 
 function open(objects: Objects): void {
-  const [{ text }, from, owner] = [draft.peek(), origin.peek(), ownerOfValues()];
+  const [{ text, release: owner }, from] = [draft.peek(), origin.peek()];
   const isOwnWork = !isBlank(text) && !(from.kind === "cluster" && text.trim() === from.text.trim());
   // Derived values would have the objects of a chart of the user's own a second time.
   const derived = release.peek().chart === undefined ? objects.derived : null;
-  if (owner !== undefined && !isSameRelease(owner, objects.release)) {
+  if (isBound() && !isSameRelease(owner, objects.release)) {
     if (isOwnWork) keepWork();
     take(objects, derived);
     if (isOwnWork) notify(TEXT.running.other(objects.release, owner));

@@ -44,12 +44,20 @@ function ExampleItem({ example }: { example: Omit<Example, "values"> }) {
   return <Item title={title} about={example.about} values={example.text} use={use} />;
 }
 
-const Item = ({ title, about: purpose, values, use, children }: { title: string; about: string; values: string; use: () => void; children?: ComponentChildren }) => (
+interface ItemProps {
+  title: string;
+  about: string;
+  values: string;
+  use: () => void;
+  children?: ComponentChildren;
+}
+
+const Item = ({ title, about: purpose, values, use, children }: ItemProps) => (
   <li class={openExample.value === values ? "example open" : "example"}>
     <div class="example-head">
       <strong>{title}</strong>
-      <button type="button" onClick={use}>
-        {TEXT.examples.use(title)}
+      <button type="button" aria-label={`${TEXT.examples.use} ${title}`} onClick={use}>
+        {TEXT.examples.use}
       </button>
     </div>
     <p class="about">

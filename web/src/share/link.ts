@@ -100,7 +100,7 @@ function workOf(opened: Opened): Work {
   const { release, text, values, running } = opened;
   const { chart } = release;
   const cluster: Cluster = running ? { kind: "applied", release, values, chart, isExact: false } : NO_CLUSTER;
-  return newWork({ release, text }, { kind: "link", chart }, { cluster, omitted: omittedIn(opened), data: { ...NO_DATA, source: addressChoices.data ?? NO_DATA.source } });
+  return newWork({ release, text }, { kind: "link", release, chart }, { cluster, omitted: omittedIn(opened), data: { ...NO_DATA, source: addressChoices.data ?? NO_DATA.source } });
 }
 
 async function openLink(hash: string, values: string): Promise<void> {

@@ -41,7 +41,10 @@ export const isStateKnown = computed(() => {
 /** The user's choice in Changes. It holds until the page learns something else about the cluster. */
 const comparison = signal<{ isCluster: boolean; known: Cluster } | null>(null);
 /** Whether the draft is compared with the running cluster and not with other values. */
-export const comparesWithCluster = computed(() => (comparison.value?.known === work.value.cluster ? comparison.value.isCluster : isRunning.value || hasPastedManifests.value));
+export const comparesWithCluster = computed(() => {
+  const known = work.value.cluster;
+  return comparison.value?.known === known ? comparison.value.isCluster : known.kind === "applied" || objectsIn(known) !== null;
+});
 export function compareWithCluster(isCluster: boolean): void {
   comparison.value = { isCluster, known: work.peek().cluster };
 }

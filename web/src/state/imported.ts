@@ -33,9 +33,9 @@ export function importedWork(before: Work, file: { name: string; text: string; v
   const chart = chartNamedIn(values) ?? (recorded === null ? undefined : recordedChart(recorded));
   const cluster: Cluster = recorded?.isRunning === true
     ? { kind: "applied", release: recorded.release, values, chart, isExact: false }
-    : { kind: "undecided", values, chart, ...(recorded !== null && { release: recorded.release }) };
+    : { kind: "undecided", values, chart };
   // Somebody has written such a file for rqchart, and has decided where its keys belong.
   const isSorted = recorded !== null || [`/${CUSTOM}`, CHART_KEY].some((path) => valueAt(values, path) !== undefined);
   const data = isSameRelease(release, before.draft.release) ? before.data : NO_DATA;
-  return succeeding(before, newWork({ release, text }, { kind: "file", name, chart: chart ?? release.chart }, { cluster, data, databaseKeys: isSorted ? null : [] }));
+  return succeeding(before, newWork({ release, text }, { kind: "file", name, release: recorded?.release, chart: chart ?? release.chart }, { cluster, data, databaseKeys: isSorted ? null : [] }));
 }

@@ -31,8 +31,8 @@ interface ClusterValues {
 /** What is known of the release's cluster. */
 export type Cluster =
   | { readonly kind: "new" }
-  /** The visitor must still say whether it runs. A download of the page names its `release`. */
-  | ({ readonly kind: "undecided"; readonly release?: ReleaseName } & ClusterValues)
+  /** The visitor must still say whether it runs. */
+  | ({ readonly kind: "undecided" } & ClusterValues)
   /** It runs. Unless `isExact`, the values may have changes that aren't applied yet. */
   | ({ readonly kind: "applied"; readonly release: ReleaseName; readonly isExact: boolean } & ClusterValues)
   | { readonly kind: "pasted"; readonly objects: Objects }
@@ -47,6 +47,8 @@ export interface Origin {
   readonly text: string;
   /** That of a file. */
   readonly name?: string;
+  /** The release that a link or a download has named. */
+  readonly release?: ReleaseName | undefined;
   /** The ID of the chart that they were made for, if something has named it. */
   readonly chart?: string | undefined;
 }
@@ -111,8 +113,6 @@ export function clusterOf({ cluster, draft: { release }, origin }: Work): Cluste
       return origin.kind === "file" ? { kind: "undecided", values: cluster.values, chart: cluster.chart } : { kind: "undecided", values: null };
     case "pasted":
       return isSameRelease(cluster.objects.release, release) ? cluster : { kind: "undecided", values: null };
-    case "undecided":
-      return isSameRelease(cluster.release ?? release, release) ? cluster : { kind: "undecided", values: cluster.values, chart: cluster.chart };
     case "move":
       return cluster.objects?.derived?.own === true && isSameRelease(cluster.objects.release, release) ? { kind: "pasted", objects: cluster.objects } : cluster;
     default:
@@ -135,7 +135,7 @@ export function succeeding(before: Work, next: Work): Work {
   if (!isSameRelease(before.draft.release, next.draft.release)) return next;
   const [known, claimed] = [clusterOf(before), next.cluster];
   // A file that names no release may be for any cluster, so the page asks again.
-  const isNamed = claimed.kind === "new" || (claimed.kind === "undecided" && claimed.release !== undefined);
+  const isNamed = claimed.kind === "new" || (claimed.kind === "undecided" && next.origin.release !== undefined);
   const isBetter = objectsIn(known) !== null || (isNamed && (known.kind === "applied" || known.kind === "move"));
   return isBetter ? { ...next, cluster: known } : next;
 }
