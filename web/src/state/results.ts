@@ -51,7 +51,7 @@ export const values = computed(() => pendingEdits.value.reduce((all, edit) => ap
 export const allValues = computed(() => withChartValues(values.value));
 export const hasSyntaxError = signal(false);
 /** The number of replacements when the text was last read. Values from before a replacement are not those of the text. */
-const readAt = signal<number | null>(null);
+const readAt = signal<string | null>(null);
 /** Whether the text has had a syntax error since it was opened, so that none of its values is known. */
 export const isUnreadable = computed(() => hasSyntaxError.value && readAt.value !== replacements.value);
 
