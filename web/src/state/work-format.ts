@@ -20,7 +20,10 @@ export function toStored(work: Work): StoredWork {
   };
 }
 
-export const fromStored = ({ release, text, link: _, ...rest }: StoredWork): Work => ({ ...rest, draft: { release, text } });
+export function fromStored(stored: StoredWork): Work {
+  const { release, text, link: _, ...rest } = stored;
+  return { ...rest, draft: { release, text } };
+}
 
 const isOptionalText = (value: Json | undefined): boolean => value === undefined || isText(value);
 
