@@ -66,7 +66,7 @@ test("the plan is that of the command-line program, and can start from pasted ma
   await page.getByRole("radio", { name: "Running cluster" }).check();
   await plan(page).getByText("Nothing changes.").waitFor();
   await pasted.fill("kind: <img src=x onerror=alert(1)>\n: :\n");
-  await plan(page).getByText("No plan:").waitFor();
+  await page.locator(".running").getByText("No plan:").waitFor();
   await pasted.fill("");
   await expectCount(plan(page), 0);
   await expectFocus(pasted);
