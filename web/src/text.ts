@@ -196,6 +196,20 @@ export const TEXT = {
       `Kubernetes usually refuses the node port ${port}, and allows only ${first} to ${last}. Does your cluster allow it?`,
     keep: "Yes, keep it",
   },
+  checks: {
+    areYouSure: (place: string, message: string): string => `${place && `${place}: `}${message}. Are you sure?`,
+    probablyFails: "This probably won’t work. Are you sure?",
+    sql: {
+      unchecked: "The page can’t check SQL. With a mistake in it, no pod becomes ready.",
+      title: "Check that the first SQL has run",
+      about: "The page can’t check SQL. If no pod becomes ready, this shows the mistake. Correct the SQL, and apply the change.",
+    },
+  },
+  notes: {
+    unreadable: "values.yaml has a syntax error, so your settings can’t be shown here. They are still in the text.",
+    showError: "Show the error",
+    nothingToCompare: "There is nothing to compare with: the selected values can’t be installed as they are. For example, they lack a value that the chart requires.",
+  },
   capacity: {
     title: (size: string): string => `The database may grow to ${size}`,
     limit: "Limited by",

@@ -6,16 +6,16 @@ import type { Difference, DocumentDifference, Line, SettingEffect } from "../eng
 import { titleOf } from "../form/schema.ts";
 import { about } from "../state/about.ts";
 import { hasChart } from "../state/charts.ts";
-import { type Draft, NEW_CLUSTER, origin } from "../state/draft.ts";
+import { origin } from "../state/draft.ts";
 import { comparesWithCluster, compareWithCluster, hasPastedManifests, mayRun } from "../state/existing.ts";
 import { dotted } from "../state/json.ts";
 import { changesNothing, makePlan, type PlannedChange, verdict } from "../state/plan.ts";
 import { errors } from "../state/results.ts";
 import { showSetting } from "../state/views.ts";
+import { type Draft, NEW_CLUSTER } from "../state/work.ts";
 import { ApplyCommand } from "../steps/cli-command.tsx";
 import { useGuide, ValuesButton } from "../steps/prerequisites.tsx";
 import { TEXT } from "../text.ts";
-import { notes } from "../text/notes.ts";
 import { useAnswer } from "../ui/use-answer.ts";
 import { ClusterChange } from "./change.tsx";
 import { isFromNewCluster } from "./open.ts";
@@ -121,7 +121,7 @@ function ComparisonInChart({ source }: { source: Source }) {
   const compare = async ({ release, text }: Draft): Promise<Difference | null> => ask("diff", { release, from: source.text, to: text });
   // Null if the values to compare with have errors.
   const { answer: difference, failure, isOutdated } = useAnswer(compare, source.text);
-  if (difference === null) return <p class="empty">{notes.nothingToCompare}</p>;
+  if (difference === null) return <p class="empty">{TEXT.notes.nothingToCompare}</p>;
   return (
     <>
       {difference === undefined && <p class="empty">{failure ?? TEXT.changes.working}</p>}

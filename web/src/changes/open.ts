@@ -3,7 +3,7 @@ import { batch, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import { chart } from "../state/chart.ts";
-import { changeWork, draft, origin, release, replacements, replaceWork, withRelease, work } from "../state/draft.ts";
+import { changeWork, draft, origin, release, replaceWork, withRelease, work, workId } from "../state/draft.ts";
 import { edit } from "../state/edits.ts";
 import { compareWithCluster, hasPastedManifests, isRunning, move } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
@@ -15,7 +15,7 @@ import { TEXT } from "../text.ts";
 
 /** A pasted text that the work doesn't have: it is still being read, or it can't be used. */
 export const unread = signal<{ text: string; failure: string | null } | null>(null);
-onChange(replacements, () => {
+onChange(workId, () => {
   if (unread.peek()?.failure !== null) unread.value = null;
 });
 

@@ -1,8 +1,9 @@
 // The comparison with a running cluster, whose objects the user pastes.
 import { ask } from "../engine/client.ts";
 import { manifestsOf } from "../state/answers.ts";
-import { type Draft, draft, origin, release } from "../state/draft.ts";
+import { draft, origin, release } from "../state/draft.ts";
 import { move, needsPastedManifests, pastedObjects } from "../state/existing.ts";
+import type { Draft } from "../state/work.ts";
 import { TEXT } from "../text.ts";
 import { Snippet } from "../ui/snippet.tsx";
 import { useAnswer } from "../ui/use-answer.ts";

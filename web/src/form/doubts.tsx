@@ -4,7 +4,6 @@ import { accept } from "../state/draft.ts";
 import { isWithin } from "../state/json.ts";
 import { openDoubts } from "../state/lint.ts";
 import { TEXT } from "../text.ts";
-import { CHECKS } from "../text/checks.ts";
 
 export function KeepButton({ doubt }: { doubt: string }) {
   const keep = (event: Event): void => {
@@ -25,10 +24,10 @@ export function DoubtsAt({ path }: { path: string }) {
   const doubts = useComputed(() => openDoubts.value.filter((doubt) => isWithin(doubt.path, path))).value;
   return (
     <>
-      {path === "/initSql/text" && <p class="about">{CHECKS.sql.unchecked}</p>}
+      {path === "/initSql/text" && <p class="about">{TEXT.checks.sql.unchecked}</p>}
       {doubts.map(({ id, question, finding }) => (
         <p key={id} class="sample doubt">
-          {finding === undefined ? question : CHECKS.probablyFails} <KeepButton doubt={id} />
+          {finding === undefined ? question : TEXT.checks.probablyFails} <KeepButton doubt={id} />
         </p>
       ))}
     </>

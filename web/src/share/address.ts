@@ -4,7 +4,8 @@
 // Going back to an earlier tab must not take back the values. So all entries since a link was opened form one stay, and each of
 // them gets the stay's latest link when the user returns to it.
 import { effect } from "@preact/signals";
-import { isText, startsEmpty } from "../state/draft.ts";
+import { startsEmpty } from "../state/draft.ts";
+import { isText } from "../state/json.ts";
 import { targetScenario } from "../state/scenario.ts";
 import { load, save, THIS_TAB } from "../state/store.ts";
 import type { SettingsTab } from "../state/views.ts";

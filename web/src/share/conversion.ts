@@ -4,11 +4,11 @@ import { batch, computed, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import type { Conversion, Converted, Finding } from "../engine/types.ts";
 import { chart } from "../state/chart.ts";
-import { type Draft, draft, release, replaceWork, withRelease } from "../state/draft.ts";
+import { draft, release, replaceWork, withRelease } from "../state/draft.ts";
 import { isRunning, move } from "../state/existing.ts";
 import { podPasswords } from "../state/password.ts";
 import { dialog } from "../state/views.ts";
-import { type Cluster, NEW_CLUSTER, newWork } from "../state/work.ts";
+import { type Cluster, type Draft, NEW_CLUSTER, newWork } from "../state/work.ts";
 
 /** What the dialog shows: the converted values, or why there are none. */
 export const report = signal<{ converted: Converted } | { errors: readonly Finding[] } | null>(null);

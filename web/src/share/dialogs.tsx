@@ -1,7 +1,7 @@
 // The open dialog, and the dialog Import.
 import { signal } from "@preact/signals";
 import { hostedChart } from "../state/charts.ts";
-import { origin, release, setRelease } from "../state/draft.ts";
+import { release, setRelease } from "../state/draft.ts";
 import { dialog } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { ConversionDialog } from "./conversion-dialog.tsx";
@@ -15,7 +15,7 @@ import "./dialogs.css";
 export function Dialogs() {
   if (dialog.value === "share") return <ShareDialog />;
   if (dialog.value === "import") return <Import />;
-  if (dialog.value === "secrets") return <MissingValues isFromLink={origin.value.kind === "link"} />;
+  if (dialog.value === "secrets") return <MissingValues />;
   if (dialog.value === "conversion") return <ConversionDialog />;
   if (dialog.value === "running") return <RunningDialog />;
   return null;

@@ -2,8 +2,7 @@
 //
 // If the page writes its address while a reload waits for the server, Chromium loads the earlier address without any state. That looks
 // like a link which the user has opened, and would replace the draft. So the tab's storage has a copy of the state.
-import { areTexts, isText } from "../state/draft.ts";
-import { isObject } from "../state/json.ts";
+import { areTexts, isObject, isText } from "../state/json.ts";
 import { load, save, THIS_TAB } from "../state/store.ts";
 import { isPlace, type Place } from "./place.ts";
 

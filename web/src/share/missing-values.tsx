@@ -5,8 +5,9 @@ import { isMaskedAt } from "../form/own/masks.ts";
 import { nameInChart } from "../form/schema.ts";
 import { settingAt } from "../form/visible.ts";
 import { CUSTOM } from "../state/chart.ts";
+import { origin } from "../state/draft.ts";
 import { editTogether } from "../state/edits.ts";
-import { isRunning } from "../state/existing.ts";
+import { isRunning, mayRun } from "../state/existing.ts";
 import { dotted, type Edit, isWithin, keysOf, parentOf, valueAt } from "../state/json.ts";
 import { goOnWithout, missingValues } from "../state/omitted.ts";
 import { randomPassword } from "../state/password.ts";
@@ -63,11 +64,11 @@ function generate(): void {
   typed.value = { ...typed.peek(), ...Object.fromEntries(passwords.map((path) => [path, typed.peek()[path] || randomPassword()])) };
 }
 
-export function MissingValues({ isFromLink = true }: { isFromLink?: boolean }) {
+export function MissingValues() {
   const paths = missingValues.value;
   const isEmpty = Object.keys(typed.value).length === 0 && left.value.size === 0;
   const areSecrets = paths.every(isPassword);
-  const { title, titleWithTexts, about, aboutTexts } = isFromLink ? TEXTS.link : TEXTS.draft;
+  const { title, titleWithTexts, about, aboutTexts } = origin.value.kind === "link" ? TEXTS.link : TEXTS.draft;
   const hasOwnPasswords = paths.some(canBeGenerated);
   return (
     <Dialog title={areSecrets ? title : titleWithTexts}>
@@ -81,7 +82,7 @@ export function MissingValues({ isFromLink = true }: { isFromLink?: boolean }) {
         <button type="button" class="main" disabled={isEmpty} title={isEmpty ? TEXTS.needsText : undefined} onClick={use}>
           {TEXTS.use}
         </button>
-        {!isRunning.value && hasOwnPasswords && (
+        {!mayRun.value && hasOwnPasswords && (
           <button type="button" onClick={generate}>
             {TEXTS.generate}
           </button>

@@ -1,8 +1,7 @@
 // The user's place on the page: the open tabs and the scenario. The address has it as a query, such as `?view=simulate,disk-lost`.
 // So the link after the # stays one that every version of the CLI reads.
 import { batch, computed } from "@preact/signals";
-import { isText } from "../state/draft.ts";
-import { isObject } from "../state/json.ts";
+import { isObject, isText } from "../state/json.ts";
 import { selectScenario, wantedScenario } from "../state/scenario.ts";
 import { RESULT_TABS, type ResultTab, resultTab, SETTINGS_TABS, type SettingsTab, settingsTab, visibleHalf } from "../state/views.ts";
 

@@ -3,11 +3,11 @@ import { batch, computed, effect, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import type { Json, Played, Trace } from "../engine/types.ts";
-import type { Draft } from "../state/draft.ts";
 import { reuse } from "../state/json.ts";
 import { afterPause } from "../state/pause.ts";
 import { renderedDraft } from "../state/results.ts";
 import { simulatorOf } from "../state/answers.ts";
+import type { Draft } from "../state/work.ts";
 import { builtIn, selectedText } from "./scenarios.ts";
 
 /** With the same seed a scenario always has the same result. */

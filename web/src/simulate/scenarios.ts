@@ -1,7 +1,7 @@
 // The scenarios to select from: the built-in ones and the user's own.
 import { batch, computed, signal } from "@preact/signals";
 import type { Offered } from "../engine/types.ts";
-import { areTexts, isText } from "../state/draft.ts";
+import { areTexts, isText } from "../state/json.ts";
 import { scenarioLinkError, wantedScenario } from "../state/scenario.ts";
 import { load, save, onChange } from "../state/store.ts";
 

@@ -2,8 +2,8 @@
 import { useState } from "preact/hooks";
 import { ask } from "../engine/client.ts";
 import type { Score, ScoreRow } from "../engine/types.ts";
-import type { Draft } from "../state/draft.ts";
 import { selectScenario } from "../state/scenario.ts";
+import type { Draft } from "../state/work.ts";
 import { TEXT } from "../text.ts";
 import { useAnswer } from "../ui/use-answer.ts";
 import { judge } from "./judge.ts";

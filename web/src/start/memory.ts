@@ -1,6 +1,6 @@
 // The values from before a choice in the quick start, so that taking it back restores them. They may have passwords, and aren't stored.
 import type { Json } from "../engine/types.ts";
-import { release, replacements } from "../state/draft.ts";
+import { release, workId } from "../state/draft.ts";
 import { onChange } from "../state/store.ts";
 import { applied } from "./changes.ts";
 import { renaming } from "./names.ts";
@@ -13,7 +13,7 @@ interface Earlier {
 
 /** By question, answer or switch. Each has the name that the release had then. */
 const memory = new Map<object, Earlier & { name: string }>();
-onChange(replacements, () => memory.clear());
+onChange(workId, () => memory.clear());
 
 export function remember(choice: object, values: Json, removed: readonly string[] = []): void {
   memory.set(choice, { values, removed, name: release.peek().name });

@@ -6,11 +6,11 @@ import type { Json, NeededSize } from "../engine/types.ts";
 import { about } from "../state/about.ts";
 import { chartValues, withChartValues } from "../state/chart.ts";
 import { dataBytes, isNewCluster, SIZE_STEP } from "../state/data.ts";
-import { areTexts, replacements } from "../state/draft.ts";
+import { workId } from "../state/draft.ts";
 import { editLater } from "../state/edits.ts";
 import { existingValues, mayRun } from "../state/existing.ts";
 import { has } from "../state/features.ts";
-import { isWithin, valueAt } from "../state/json.ts";
+import { areTexts, isWithin, valueAt } from "../state/json.ts";
 import { bytesOf, GIBIBYTE } from "../state/quantity.ts";
 import { allValues, values } from "../state/results.ts";
 import { load, onChange, save } from "../state/store.ts";
@@ -23,7 +23,7 @@ const MAX_PROPOSALS = 200;
 /** The sizes that the page has set, as `PATH=SIZE`. Earlier ones stay, because undo can bring them back. */
 const proposals = signal(load("sizes", areTexts) ?? []);
 onChange(proposals, (all) => save("sizes", all));
-onChange(replacements, () => {
+onChange(workId, () => {
   proposals.value = [];
 });
 

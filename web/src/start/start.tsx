@@ -19,7 +19,7 @@ import { FeatureLines } from "../ui/feature-lines.tsx";
 import { give, givenAnswer, isOn, offeredAnswers, turn, unsaidLines } from "./answering.ts";
 import { Application } from "./application.tsx";
 import { Card } from "./card.tsx";
-import { SizeQuestion, SourceQuestion } from "./data.tsx";
+import { SizeQuestion, SourceQuestion } from "./data-questions.tsx";
 import { PURPOSE, QUESTIONS } from "./questions.ts";
 import { DISK_SIZE, followSetting } from "./sizes.ts";
 import { SWITCHES } from "./switches.ts";

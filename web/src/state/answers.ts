@@ -1,8 +1,8 @@
 // Answers of the engine that several parts of the page need. Each is asked for once for a draft.
 import { ask } from "../engine/client.ts";
 import type { Calls } from "../engine/types.ts";
-import type { Draft } from "./draft.ts";
 import { releaseFile } from "./package.ts";
+import type { Draft } from "./work.ts";
 
 function oncePerDraft<C extends "commands" | "lint" | "manifests" | "simulator">(call: C, { isAboutFile = false } = {}): (draft: Draft) => Promise<Calls[C][1]> {
   let last: { draft: Draft; answer: Promise<Calls[C][1]> } | null = null;

@@ -8,9 +8,6 @@ import { load } from "./store.ts";
 import { type Draft, firstWork, isBlank, onHost, type Work } from "./work.ts";
 import { fromStored, isStoredWork } from "./work-format.ts";
 
-export { areTexts, isText } from "./json.ts";
-export { type Draft, NEW_CLUSTER } from "./work.ts";
-
 /** What the browser has stored for this tab, or else for new tabs. */
 export const storedWork = [migrate(), load("document", isStoredWork)].find(isStoredWork);
 const history = signal(newHistory(storedWork === undefined ? firstWork() : fromStored(storedWork)));
@@ -22,7 +19,7 @@ export const text = computed(() => draft.value.text);
 export const release = computed(() => draft.value.release);
 export const origin = computed(() => work.value.origin);
 /** It changes when other values replace the draft: those of a file, a link, an example or a cluster. */
-export const replacements = computed(() => work.value.id);
+export const workId = computed(() => work.value.id);
 
 /** Identifies the last undo step. */
 export const undoStep = computed(() => history.value.past.at(-1));

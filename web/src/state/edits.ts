@@ -5,8 +5,9 @@ import { Crashed, messageOf } from "../engine/errors.ts";
 import type { Edited, Preview } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
 import { CUSTOM } from "./chart.ts";
-import { changeWork, type Draft, draft, fieldResets, replacements, work as openWork } from "./draft.ts";
+import { changeWork, draft, fieldResets, work as openWork, workId } from "./draft.ts";
 import { type Edit, hasRoundedNumber, keysOf, pointer } from "./json.ts";
+import type { Draft } from "./work.ts";
 
 /** Edits that the engine hasn't written into the text yet. */
 export const pendingEdits = signal<readonly Edit[]>([]);
@@ -71,10 +72,10 @@ let lastPreparation: Promise<void> = Promise.resolve();
 
 /** Makes edits that depend on an answer of the engine, after the earlier ones of this kind. */
 export function editLater(undoStep: string, prepare: () => Promise<Changes>): void {
-  const [replaced, time] = [replacements.peek(), Date.now()];
+  const [id, time] = [workId.peek(), Date.now()];
   const work = async (): Promise<void> => {
     const changes = await prepare();
-    if (replacements.peek() === replaced) editTogether(changes, undoStep, time);
+    if (workId.peek() === id) editTogether(changes, undoStep, time);
     await lastEdit;
   };
   preparations.value += 1;

@@ -3,10 +3,10 @@ import { ask } from "../engine/client.ts";
 import type { Entrance, File, Finding, Json } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
 import { chartValues, CUSTOM, withChartValues } from "./chart.ts";
-import type { Draft } from "./draft.ts";
 import { isWithin, leafValues, valueAt } from "./json.ts";
 import { isSampleDomain } from "./samples.ts";
 import { hasRendered, tryValues, withValue } from "./trials.ts";
+import type { Draft } from "./work.ts";
 
 export interface ReadEntrance extends Entrance {
   namespace: string;

@@ -1,13 +1,14 @@
 // What `rqchart lint` adds to a preview, and the chart's notes. It simulates each single fault, so it runs when the user pauses.
 import { batch, computed, effect, signal } from "@preact/signals";
 import type { Finding, Workload } from "../engine/types.ts";
-import { CHECKS } from "../text/checks.ts";
+import { TEXT } from "../text.ts";
 import { lintOf } from "./answers.ts";
-import { type Draft, isAccepted } from "./draft.ts";
+import { isAccepted } from "./draft.ts";
 import { type Doubt, findDoubts, type ReadEntrance, readEntrances } from "./entrances.ts";
 import { dotted, reuse } from "./json.ts";
 import { afterPause } from "./pause.ts";
 import { checkedDraft, files, findings, isOutdated, lintFindings, values } from "./results.ts";
+import type { Draft } from "./work.ts";
 
 export const notes = signal<string | null>(null);
 export const entrances = signal<readonly ReadEntrance[]>([]);
@@ -16,7 +17,7 @@ const doubts = signal<readonly Doubt[]>([]);
 /** The message or the hint of such a warning has the value. */
 function doubtAbout(finding: Finding): Doubt {
   const { path, message, hint } = finding;
-  return { id: JSON.stringify([path, message, hint]), question: CHECKS.areYouSure(dotted(path), message), path, finding };
+  return { id: JSON.stringify([path, message, hint]), question: TEXT.checks.areYouSure(dotted(path), message), path, finding };
 }
 
 export const openDoubts = computed(() => {

@@ -1,6 +1,6 @@
 // Short messages in the status bar, such as "Copied". Screen readers announce them.
 import { effect, signal } from "@preact/signals";
-import type { Draft } from "./draft.ts";
+import type { Draft } from "./work.ts";
 
 interface Notice {
   message: string;

@@ -3,9 +3,9 @@ import { computed, effect, type ReadonlySignal, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { Superseded } from "../engine/errors.ts";
 import type { Origins } from "../engine/types.ts";
-import type { Draft } from "./draft.ts";
 import { afterPause } from "./pause.ts";
 import { renderedDraft } from "./results.ts";
+import type { Draft } from "./work.ts";
 
 const latest = signal<{ draft: Draft; origins: Origins | null } | null>(null);
 /** The origins that were determined last, maybe for an earlier draft. They are good enough to count lines. */

@@ -3,10 +3,10 @@ import { computed } from "@preact/signals";
 import { ask, whenChartsLoaded } from "../engine/client.ts";
 import { chart } from "./chart.ts";
 import { CHART_KEY, idAt } from "./chart-id.ts";
-import type { Draft } from "./draft.ts";
 import { isEqual, objectOf, valueAt } from "./json.ts";
 import { values } from "./results.ts";
 import { site } from "./site.ts";
+import type { Draft } from "./work.ts";
 
 /** It needs no quotes in YAML or in a shell. */
 const PLAIN_ADDRESS = /^oci:\/\/[\w.:/@+-]+\w$/;

@@ -5,10 +5,11 @@ import { messageOf, Superseded } from "../engine/errors.ts";
 import type { Commands, Planned, PlanVerdict } from "../engine/types.ts";
 import { commandsOf, manifestsOf } from "./answers.ts";
 import { hasChart } from "./charts.ts";
-import { type Draft, draft } from "./draft.ts";
+import { draft } from "./draft.ts";
 import { existingValues, hasPastedManifests, isRunning, isStateKnown, pastedObjects, runningChart } from "./existing.ts";
 import { afterPause } from "./pause.ts";
 import { isBusy, isOutdated } from "./results.ts";
+import type { Draft } from "./work.ts";
 
 export interface PlannedChange extends Planned {
   commands: Commands;

@@ -4,7 +4,6 @@ import { ask } from "../engine/client.ts";
 import type { Requirement } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
 import { manifestsOf } from "./answers.ts";
-import type { Draft } from "./draft.ts";
 import { effectsOf } from "./effects.ts";
 import { isRunning, isUndecided } from "./existing.ts";
 import { lintState } from "./lint.ts";
@@ -14,6 +13,7 @@ import { baseline, type ChangeVerdict, planning, runningObjects, verdict } from 
 import { checkedDraft, isOutdated } from "./results.ts";
 import { arePasswordsChecked } from "./samples.ts";
 import { isUnfinished } from "./unfinished.ts";
+import type { Draft } from "./work.ts";
 
 export const LOOKS: Readonly<Record<ChangeVerdict, string>> = {
   same: "fine", safe: "fine", "needs-steps": "warning", dangerous: "error", unknown: "warning", invalid: "", planning: "",

@@ -9,12 +9,13 @@ import { chart, withChartValues } from "./chart.ts";
 import { forVisitors, leadToValues } from "./chart-findings.ts";
 import { areChartsLoaded } from "./charts.ts";
 import { dataBytes } from "./data.ts";
-import { type Draft, draft, isOpeningLink, NEW_CLUSTER, replacements, undoStep } from "./draft.ts";
+import { draft, isOpeningLink, undoStep, workId } from "./draft.ts";
 import { isPreparingEdits, pendingEdits, previewOfEdit } from "./edits.ts";
 import { applyEdit, isWithin, reuse } from "./json.ts";
 import { site } from "./site.ts";
 import { sizeWarnings } from "./size-warnings.ts";
 import { computedList } from "./steady.ts";
+import { type Draft, NEW_CLUSTER } from "./work.ts";
 
 const previewFindings = signal<readonly Finding[]>([]);
 /** The findings that only `rqchart lint` has, such as those about single faults. They come later. */
@@ -50,10 +51,10 @@ export const values = computed(() => pendingEdits.value.reduce((all, edit) => ap
 /** The same over the values of the chart. */
 export const allValues = computed(() => withChartValues(values.value));
 export const hasSyntaxError = signal(false);
-/** The number of replacements when the text was last read. Values from before a replacement are not those of the text. */
-const readAt = signal<string | null>(null);
+/** The ID of the work whose text was read last. */
+const lastRead = signal<string | null>(null);
 /** Whether the text has had a syntax error since it was opened, so that none of its values is known. */
-export const isUnreadable = computed(() => hasSyntaxError.value && readAt.value !== replacements.value);
+export const isUnreadable = computed(() => hasSyntaxError.value && lastRead.value !== workId.value);
 
 export const files = signal<readonly File[]>([]);
 export const picture = signal<Picture | null>(null);
@@ -97,7 +98,7 @@ export const fileKey = (file: { template: string; kind: string; name: string }):
 
 /** The files before the last change, which can have several edits. */
 export const previousFiles = signal<readonly File[]>([]);
-let lastChange = { step: undoStep.peek(), replacements: replacements.peek(), isEdit: false };
+let lastChange = { step: undoStep.peek(), workId: workId.peek(), isEdit: false };
 /** Whether the last change was an edit, and not other values as a whole. */
 export const isLastChangeAnEdit = (): boolean => lastChange.isEdit;
 /** The lines that the last change touched, by file key. Only files that are shown are compared. */
@@ -140,7 +141,7 @@ function accept(of: Draft, answer: Preview): void {
     checkedDraft.value = of;
     previewFindings.value = reuse(previewFindings.value, answer.findings);
     hasSyntaxError.value = answer.values === null;
-    if (answer.values !== null) [parsedValues.value, readAt.value] = [reuse(parsedValues.value, answer.values), replacements.peek()];
+    if (answer.values !== null) [parsedValues.value, lastRead.value] = [reuse(parsedValues.value, answer.values), workId.peek()];
     isOutdated.value = answer.files.length === 0 && answer.findings.some((finding) => finding.severity === "error");
     // Until the draft is linted again, these findings stay, but their lines may have moved.
     lintFindings.value = isOutdated.value ? [] : reuse(lintFindings.value, lintFindings.value.map(withoutPosition));
@@ -167,12 +168,12 @@ function setFiles(fresh: readonly File[]): void {
     const before = known.get(fileKey(file));
     return before?.text === file.text ? before : file;
   });
-  const [step, replaced] = [undoStep.peek(), replacements.peek()];
-  const isEdit = replaced === lastChange.replacements;
-  lastChange.replacements = replaced;
+  const [step, id] = [undoStep.peek(), workId.peek()];
+  const isEdit = id === lastChange.workId;
+  lastChange.workId = id;
   if (next.length === files.value.length && next.every((file, index) => file === files.value[index])) return;
   if (step !== lastChange.step || previousFiles.value.length === 0) previousFiles.value = files.value;
-  lastChange = { step, replacements: replaced, isEdit };
+  lastChange = { step, workId: id, isEdit };
   files.value = next;
 }
 

@@ -2,10 +2,10 @@
 import { computed, signal } from "@preact/signals";
 import type { Json } from "../engine/types.ts";
 import { chart } from "./chart.ts";
-import type { Draft } from "./draft.ts";
 import { leafValues, valueAt } from "./json.ts";
 import { checkedDraft, values } from "./results.ts";
 import { computedList } from "./steady.ts";
+import type { Draft } from "./work.ts";
 
 export const SAMPLE_BUCKET = "my-bucket";
 export const SAMPLE_HOST = "rqlite.example.com";

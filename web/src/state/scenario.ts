@@ -1,6 +1,6 @@
 // Which scenario the user wants to see. The tab Simulate has the scenarios themselves.
 import { batch, signal } from "@preact/signals";
-import { isText } from "./draft.ts";
+import { isText } from "./json.ts";
 import { load, onChange, save } from "./store.ts";
 
 /** The name of a built-in scenario, or the ID of one of the user. */

@@ -1,7 +1,7 @@
 // Stores the open work: whole for this tab, and without its passwords for new tabs.
 import { signal } from "@preact/signals";
 import { checkEarlier, forOtherTabs, forThisTab, releasePasswords } from "./concealed.ts";
-import { changedWork, replacements, storedWork, work } from "./draft.ts";
+import { changedWork, storedWork, work, workId } from "./draft.ts";
 import { isObject } from "./json.ts";
 import { discard, openKey } from "./previous.ts";
 import { load, NEW_TABS, onChange, save, THIS_TAB } from "./store.ts";
@@ -63,10 +63,11 @@ export function markDownloaded(): void {
   store();
 }
 
+const checkOpenWork = (): void => void checkEarlier(work.peek()).catch(() => null);
+
 export function followWork(): void {
-  const check = (): void => void checkEarlier(work.peek()).catch(() => null);
-  check();
-  onChange(replacements, check);
+  checkOpenWork();
+  onChange(workId, checkOpenWork);
   onChange(work, storeSoon);
   onChange(changedWork, (changed) => {
     hasNewWork = changed !== null;

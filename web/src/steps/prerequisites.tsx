@@ -2,10 +2,10 @@
 import { ask } from "../engine/client.ts";
 import type { Commands, Installation, Requirement } from "../engine/types.ts";
 import { commandsOf, manifestsOf } from "../state/answers.ts";
-import type { Draft } from "../state/draft.ts";
 import { isRunning, move } from "../state/existing.ts";
 import { baseline, runningObjects } from "../state/plan.ts";
 import { errors } from "../state/results.ts";
+import type { Draft } from "../state/work.ts";
 import { TEXT } from "../text.ts";
 import { useAnswer } from "../ui/use-answer.ts";
 import { ChartPackage } from "./chart-package.tsx";

@@ -1,8 +1,9 @@
 import { useEffect, useState } from "preact/hooks";
 import { messageOf } from "../engine/errors.ts";
-import { type Draft, draft } from "../state/draft.ts";
+import { draft } from "../state/draft.ts";
 import { afterPause } from "../state/pause.ts";
 import { errors } from "../state/results.ts";
+import type { Draft } from "../state/work.ts";
 
 interface Answer<T> {
   /** Undefined until it is known. */

@@ -1,9 +1,9 @@
 // Finds the value that makes a template fail, or write something that Kubernetes refuses.
 import type { Finding, Json } from "../../engine/types.ts";
 import { causes, needsCause } from "../../state/chart-findings.ts";
-import type { Draft } from "../../state/draft.ts";
 import { checkedDraft, lintFindings, reportedFindings, values } from "../../state/results.ts";
 import { hasRendered, tryValues, withValue } from "../../state/trials.ts";
+import type { Draft } from "../../state/work.ts";
 import { editedSettings } from "./effects.ts";
 import { findRequested } from "./requested.ts";
 

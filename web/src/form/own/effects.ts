@@ -1,10 +1,10 @@
 // Finds the user's values that change no manifest.
 import { computed, signal } from "@preact/signals";
 import type { Json, Trial } from "../../engine/types.ts";
-import type { Draft } from "../../state/draft.ts";
 import { isEqual, valueAt } from "../../state/json.ts";
 import { checkedDraft, values } from "../../state/results.ts";
 import { hasRendered, isSameResult, tryValues, withValue } from "../../state/trials.ts";
+import type { Draft } from "../../state/work.ts";
 import { TEXT } from "../../text.ts";
 import type { Setting } from "../schema.ts";
 import { addedPaths, changedSettings, focusedSettings } from "../visible.ts";

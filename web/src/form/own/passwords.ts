@@ -1,11 +1,11 @@
 // Finds the sample passwords that the manifests have. Everybody can read a chart's defaults, so each of them is a sample.
 import type { Json, Trial } from "../../engine/types.ts";
 import { chartValues, CUSTOM } from "../../state/chart.ts";
-import type { Draft } from "../../state/draft.ts";
 import { isSet, leafValues, valueAt } from "../../state/json.ts";
 import { allValues, checkedDraft, values } from "../../state/results.ts";
 import { samplePasswords } from "../../state/samples.ts";
 import { hasRendered, isSameResult, newLines, similarText, tryValues, withValue } from "../../state/trials.ts";
+import type { Draft } from "../../state/work.ts";
 import { isChecksumLine } from "../../state/yaml.ts";
 import { ownGroup, settingAt } from "../visible.ts";
 import { isMaskedAt } from "./masks.ts";
