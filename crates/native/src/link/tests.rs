@@ -280,10 +280,7 @@ fn a_link_has_the_chosen_texts_in_their_order_and_never_a_secret() {
     let omitted = "code url args/1 vars/P vars/Q env/1/value";
     assert_eq!(linked(&chart, &custom, &chosen), (kept.to_string(), omitted.to_owned()));
     let omitted = "tag code url args vars/Z vars/P vars/A vars/Q env";
-    assert_eq!(
-        linked(&chart, &custom, &[]),
-        (r#"{"code":null,"url":null,"args":null,"vars":{}}"#.to_owned(), omitted.to_owned())
-    );
+    assert_eq!(linked(&chart, &custom, &[]), (r#"{"vars":{}}"#.to_owned(), omitted.to_owned()));
 }
 
 #[test]
@@ -296,7 +293,7 @@ fn without_a_choice_a_link_has_only_the_texts_that_the_schema_calls_public() {
         "tag": "b", "key": "-----BEGIN PRIVATE KEY-----", "hosts": ["a"], "rules": [{ "host": "a" }],
         "mixed": [{ "host": "a", "path": "/" }], "same": [{ "a": "b" }],
     });
-    let kept = json!({ "tag": "b", "key": null, "hosts": ["a"], "rules": [{ "host": "a" }] });
+    let kept = json!({ "tag": "b", "hosts": ["a"], "rules": [{ "host": "a" }] });
     let chart = chart_with("custom: { same: [{ a: b }] }", &schema);
     assert_eq!(linked(&chart, &custom, &[]), (kept.to_string(), "key mixed".to_owned()));
 }

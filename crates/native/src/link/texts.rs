@@ -45,7 +45,9 @@ pub(super) fn remove_private(
     };
     let omitted: Vec<_> = removed.iter().filter(|it| !is_supplied(it)).collect();
     let custom = pointer("", CUSTOM);
-    let gaps = omitted.iter().filter(|it| !it.has_default && it.path != custom && is_within(&it.path, &custom));
+    // A chart's template may write the chosen texts and the omitted ones in their order.
+    let is_in_custom = |path: &str| path != custom && is_within(path, &custom);
+    let gaps = omitted.iter().filter(|it| !chosen.is_empty() && !it.has_default && is_in_custom(&it.path));
     let gaps = gaps.map(|it| &*it.path).collect();
     privacy::remove(values, "", &removed.iter().map(|it| &*it.path).collect(), &gaps);
     (texts, omitted.iter().map(|it| it.path.clone()).collect())
