@@ -163,8 +163,8 @@ test("Changes and Install have the same prerequisites, also after a reload and f
 
 test("official values are found in a HelmRelease, refused with errors, and offered if they fit both charts", async (page) => {
   const close = () => page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
-  await dropFile(page.locator("body"), `${OFFICIAL}service: { prot: 80 }\n`);
-  await page.getByRole("dialog").getByText('did you mean "port"?').waitFor();
+  await dropFile(page.locator("body"), `${OFFICIAL}service: { port: [80] }\n`);
+  await page.getByRole("dialog").getByText("expected a single value").waitFor();
   await close();
   await expectValues(page, "");
 

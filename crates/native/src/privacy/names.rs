@@ -18,8 +18,8 @@ pub(super) enum Meaning {
 
 /// The ends of words.
 const SECRET_ENDS: [&str; 7] = ["password", "passwd", "passphrase", "secret", "token", "credential", "authorization"];
-const SECRET_WORDS: [&str; 4] = ["pass", "pwd", "pw", "pin"];
-const POSSIBLE_SECRET_WORDS: [&str; 5] = ["otp", "code", "key", "seed", "salt"];
+const SECRET_WORDS: [&str; 3] = ["pass", "pwd", "pw"];
+const POSSIBLE_SECRET_WORDS: [&str; 6] = ["pin", "otp", "code", "key", "seed", "salt"];
 /// Words that may follow the name of a secret.
 const FORMATS: [&str; 5] = ["value", "base", "hash", "pem", "data"];
 /// The kinds of keys that are secrets, also as the key `key` of a mapping with such a name.

@@ -129,7 +129,7 @@ fn a_chart_says_which_of_its_values_are_secrets() {
             "{mode: b, existingSecret: a, accessCode: 1, topologyKey: a}",
             "/mode /existingSecret /accessCode /topologyKey",
         ),
-        ("{code: 1, logins: {a: b}, adminPin: 1, tls: {key: a}}", "/code! /logins/a! /adminPin! /tls/key!"),
+        ("{code: 1, logins: {a: b}, adminPin: 1, tls: {key: a}}", "/code! /logins/a! /adminPin /tls/key!"),
         ("{csrfToken: 'x://a:b@c', secrets: {a: b}, apiKeys: [a]}", "/csrfToken! /secrets/a! /apiKeys/0!"),
         ("{app: {login: a}, login: a}", "/app/login! /login"),
         (r#"{one: "a: b\npassword: c", two: "a: b\npassword: $C"}"#, "/one! /two"),
