@@ -46,7 +46,7 @@ pub(crate) struct Private {
 /// A list with free text counts as one text, because lists aren't merged.
 pub(crate) fn find(values: &Value, chart: Option<&Chart>) -> Vec<Private> {
     let own_schema = chart.and_then(|chart| chart.own_schema().ok()).unwrap_or_default();
-    let defaults = chart.map(Chart::own_defaults).unwrap_or_default();
+    let defaults = chart.map_or_default(Chart::own_defaults);
     let recognized = secrets::find(values, Reference::built_in()).into_iter().collect();
     let private_keys = comments::private_key_names(chart.and_then(Chart::own_values).unwrap_or_default());
     let mut finder = Finder { recognized, private_keys, found: Vec::new() };

@@ -16,7 +16,9 @@ pub(super) fn check(values: &Value) -> Vec<Finding> {
     check_group(values, "", "", &mut findings);
     // Values without any known key are for another chart.
     if !values.as_object().is_some_and(|map| map.keys().any(|key| keys::has_key(key))) {
-        findings.iter_mut().for_each(|finding| finding.severity = Severity::Error);
+        for finding in &mut findings {
+            finding.severity = Severity::Error;
+        }
     }
     findings
 }

@@ -37,7 +37,7 @@ pub(crate) fn remove_comments(text: &str, mut is_removed: impl FnMut(&str) -> bo
                 }
             }
             Some(start) if is_removed(&bare[start..line.end]) => {
-                editor.delete(bare[..start].trim_end().len()..line.end)
+                editor.delete(bare[..start].trim_end().len()..line.end);
             }
             Some(_) => {}
         }
