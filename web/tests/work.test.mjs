@@ -91,6 +91,12 @@ describe("the objects of one release", () => {
     await expectText(bar(page), /runs already in prod\. Safe change/);
   }, options);
 
+  test("are refused beside those of another", async (page) => {
+    await paste(page, objectsOf("staging") + objectsOf("prod"));
+    await expectText(page.getByRole("alert"), /several releases: shop in staging, shop in prod\./);
+    await expectCount(bar(page), 0);
+  }, options);
+
   test("replace the values of another, and undo restores both", async (page) => {
     await pasteObjects(page, "prod", "storage: { size: 30Gi }");
     await answer(page, "5 pods");

@@ -1,5 +1,5 @@
 // Stores the open work: whole for this tab, and without its passwords for new tabs.
-import { signal } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 import { checkEarlier, forOtherTabs, forThisTab, releasePasswords } from "./concealed.ts";
 import { changedWork, storedWork, work, workId } from "./draft.ts";
 import { isObject } from "./json.ts";
@@ -16,8 +16,9 @@ let linkedDraft: Draft | null = null;
 /** Whether this tab has changes that new tabs should start with. If not, another tab may have stored something newer. */
 let hasNewWork = false;
 
+const [isInThisTab, isInNewTabs] = [signal(true), signal(true)];
 /** Whether the browser can store the work. */
-export const isStored = signal(true);
+export const isStored = computed(() => isInThisTab.value && isInNewTabs.value);
 /** The work is stored after a pause of this many milliseconds, because storing takes longer than a keystroke. */
 const STORE_DELAY = 250;
 let storeTimer = 0;
@@ -31,7 +32,7 @@ let lastCopy: Promise<void> = Promise.resolve();
 
 async function storeForNewTabs(now: Work, ownLink: string | undefined): Promise<void> {
   const copy = await forOtherTabs(now, load("document", isStoredWork, [NEW_TABS]));
-  if (!save("document", { ...copy, link: ownLink }, [NEW_TABS])) isStored.value = false;
+  isInNewTabs.value = save("document", { ...copy, link: ownLink }, [NEW_TABS]);
 }
 
 function store(): void {
@@ -41,7 +42,7 @@ function store(): void {
   // A new tab may only use the link if it was made for exactly this draft.
   const ownLink = linkedDraft === now.draft ? link : undefined;
   save("linked", { link }, [THIS_TAB]);
-  isStored.value = save("document", { ...forThisTab(now), link: ownLink }, [THIS_TAB]);
+  isInThisTab.value = save("document", { ...forThisTab(now), link: ownLink }, [THIS_TAB]);
   // New tabs don't start with the draft of a link, unless the user has changed it. The page reports an engine that has failed.
   if (hasNewWork && !now.isLinked) lastCopy = lastCopy.then(async () => storeForNewTabs(now, ownLink)).catch(() => undefined);
   hasNewWork &&= ownLink === undefined;

@@ -2,7 +2,7 @@
 
 use rqchart::Manifest;
 use rqchart::internal::chart::ChartExt as _;
-use rqchart::internal::plan::Comparison;
+use rqchart::internal::plan::{Comparison, RunningRelease};
 use rqchart::internal::{import, objects, plan};
 use rqchart_core::diagnostic::Finding;
 use rqchart_core::internal::plan::{
@@ -113,14 +113,27 @@ struct Derived {
     partial: bool,
 }
 
+/// Returns the release that objects belong to. A plan for the objects of several would delete or move the others.
+fn only_release(objects: &[Manifest]) -> Result<Option<RunningRelease>, String> {
+    let sets: Vec<_> = objects.iter().filter(|object| object.is_kind("StatefulSet")).cloned().collect();
+    let mut releases = plan::running_releases(&sets);
+    if releases.len() <= 1 {
+        return Ok(releases.pop().or_else(|| plan::running_releases(objects).into_iter().next()));
+    }
+    let describe = |release: &RunningRelease| match &release.namespace {
+        Some(namespace) => format!("{} in {namespace}", release.name),
+        None => release.name.clone(),
+    };
+    let names: Vec<_> = releases.iter().map(describe).collect();
+    Err(format!("the text has several releases: {}. Paste the objects of only one", names.join(", ")))
+}
+
 pub(super) fn running(request: &RunningRequest) -> Result<Running, String> {
     let RunningRequest { old, new, release: ReleaseTarget { name, namespace, .. } } = request;
     let (old, new) = (read_cluster("the pasted text", old)?, read("the new manifests", new)?);
-    let found = plan::running_releases(&old);
-    // Objects of several releases are all compared, so the draft's own release is as good as any.
-    let found = found.iter().find(|release| release.name == *name).or(found.first());
-    let name = found.map_or(name, |release| &release.name).clone();
-    let namespace = found.and_then(|release| release.namespace.as_ref()).unwrap_or(namespace).clone();
+    let found = only_release(&old)?;
+    let name = found.as_ref().map_or(name, |release| &release.name).clone();
+    let namespace = found.and_then(|release| release.namespace).unwrap_or_else(|| namespace.clone());
     let command = plan::get_all_command(&name, &namespace, &new);
     let unseen = plan::unseen_kinds(&old).filter(|_| !request.old.contains(plan::END_OF_OUTPUT));
     let about_fields = plan::unseen_fields(&old).map(|warning| format!("Warning: {warning}."));
