@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
-import { call, page, skip } from "./state.mjs";
+import { call, openDraft, page, skip } from "./state.mjs";
 
 const EXAMPLE = readFileSync(new URL("../../chart/examples/production.yaml", import.meta.url), "utf8");
 
 async function begin(text = page.NEW_CLUSTER.text) {
-  page.replaceDraft({ ...page.NEW_CLUSTER, text });
+  openDraft({ ...page.NEW_CLUSTER, text });
   await page.whenChecked();
 }
 async function choose(question, title) {

@@ -174,7 +174,7 @@ test("the download names the package, and a reload on Install keeps the commands
   await page.reload();
   await page.getByText("rqchart apply cloud --namespace default --values values.yaml").waitFor();
   const values = readFileSync(await (await downloadBy(page, "Download values.yaml")).path(), "utf8");
-  assert.equal(values, `chart: ${ADDRESS}\nformation: parallel\ncustom:\n  server:\n    password: mine\n`);
+  assert.equal(values, `# For the release cloud in the namespace default, with the chart cloud 1.0.0.\nchart: ${ADDRESS}\nformation: parallel\ncustom:\n  server:\n    password: mine\n`);
   await page.getByRole("radio", { name: "Flux" }).check();
   await page.getByText("rqchart template cloud --namespace default --values values.yaml > deploy/cloud/cloud.yaml").waitFor();
 }, options);

@@ -1,10 +1,10 @@
 // Values arrive as they were typed, or get the CLI's finding. No browser is needed.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { page, skip } from "./state.mjs";
+import { openDraft, page, skip } from "./state.mjs";
 
 async function begin(text) {
-  page.replaceDraft({ ...page.NEW_CLUSTER, text });
+  openDraft({ ...page.NEW_CLUSTER, text });
   await page.whenChecked();
 }
 const codes = () => page.errors.value.map(({ code }) => code);

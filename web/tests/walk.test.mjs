@@ -61,6 +61,20 @@ const MOVES = [
   },
 ];
 
+/** Returns the link with all free texts. */
+async function wholeLink(page) {
+  await press(page.getByRole("button", { name: "Share", exact: true }));
+  const dialog = page.getByRole("dialog");
+  await dialog.getByRole("button", { name: "Copy the link", disabled: false }).waitFor();
+  for (const box of await dialog.getByRole("checkbox").all()) await box.check();
+  await dialog.getByText("The link leaves these out").waitFor({ state: "detached" });
+  await dialog.getByRole("button", { name: "Copy the link", disabled: false }).waitFor();
+  const link = await dialog.getByRole("textbox", { name: "Link" }).inputValue();
+  await page.keyboard.press("Escape");
+  await dialog.waitFor({ state: "detached" });
+  return link;
+}
+
 /** Returns what the page shows, and checks that the values, the link and the command all give the shown manifests. */
 async function review(page, isNew = true) {
   // An exposed database needs a password, and the first click on "No" writes that answer.
@@ -78,8 +92,8 @@ async function review(page, isNew = true) {
   const flags = apply.trim().split(" ").slice(2).map((word) => (word === "values.yaml" ? fileWith(text) : word));
   const rendered = String(run("template", ...flags));
   assert.equal(manifests, rendered.replaceAll(/^# Source: .*\n/gm, ""));
-  assert.equal(String(run("template", "--from-link", page.url())), rendered);
-  assert.equal(commands.some((command) => command.startsWith(`kubectl apply -f ${flags[0]}.yaml\n`)), isNew);
+  assert.equal(String(run("template", "--from-link", await wholeLink(page))), rendered);
+  assert.equal(commands.some((command) => command.startsWith(`kubectl apply -f ${flags[0]}.yaml &&\n`)), isNew);
   // A setting that comes back may have another line.
   return { lines: text.split("\n").toSorted(), rendered, commands };
 }
@@ -123,7 +137,7 @@ for (const seed of SEEDS) {
       await importValues(page, RUNNING, { isNew: false });
       await confirmRunning(page, "prod", "data");
     }
-    await expectText(page.locator(".cluster-bar"), /prod runs already. No change/);
+    await expectText(page.locator(".cluster-bar"), /prod runs already in data. No change/);
     const walk = walker(page, seed);
     // No answer takes this back, so there is always a change to review.
     await page.getByLabel("Version of rqlite", { exact: true }).fill("10.2.8");
