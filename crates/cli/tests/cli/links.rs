@@ -6,7 +6,8 @@ use serde_json::{Value, json};
 use crate::workdir::Workdir;
 
 fn link(values: &Value, chosen: &[String]) -> String {
-    Sharing { chosen, ..Sharing::default() }.share(&Target::default(), values).unwrap().0.link
+    let sharing = Sharing { chosen, ..Sharing::default() };
+    sharing.share(&Target::default(), values).expect("the values fit a link").0.link
 }
 
 #[test]
