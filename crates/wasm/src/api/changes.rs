@@ -3,12 +3,12 @@
 use rqchart::internal::diff::Difference;
 use rqchart::internal::diff::origins::Origins;
 use rqchart::internal::{diff, diff::origins, input, values};
-use rqchart_core::diagnostic::{Code, Finding};
+use rqchart_core::diagnostic::Finding;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::preview::{FILE, Preview, merge, render};
+use super::preview::{FILE, Preview, merge, render, shown_values};
 use super::request::{Input, ReleaseTarget};
 
 /// A setting to write into the text or to remove from it.
@@ -147,25 +147,4 @@ pub(super) fn all_values(release: &ReleaseTarget, text: &str) -> Option<Value> {
 /// Parses a text of values. `None` if it has syntax errors.
 pub(super) fn values(text: &str) -> Option<Value> {
     shown_values(&values::file(FILE, text.as_bytes()))
-}
-
-/// Returns the values that the page shows, and may write back. `None` if the text has syntax errors.
-///
-/// A number that the CLI refuses, such as `0022`, is the text that was typed. So the page never turns it into 22.
-pub(super) fn shown_values(merged: &values::Merged<'_>) -> Option<Value> {
-    let mut shown = input::is_readable(merged).then(|| merged.values().clone())?;
-    for finding in merged.findings().iter().filter(|it| matches!(it.code, Code::AmbiguousScalar | Code::InvalidValue)) {
-        if let Some(value @ (Value::Number(_) | Value::Null)) = shown.pointer_mut(&finding.path)
-            && let Some(at) = merged.locate(&finding.path).filter(|at| finding.location.as_ref() == Some(at))
-        {
-            *value = at
-                .text
-                .chars()
-                .skip(at.column.saturating_sub(at.text_start))
-                .take(at.length)
-                .collect::<String>()
-                .into();
-        }
-    }
-    Some(shown)
 }

@@ -1,5 +1,6 @@
 //! The preview: findings, manifests and picture of a text of values.
 
+use rqchart::internal::input;
 use rqchart::internal::objects;
 use rqchart::internal::parts::Parts;
 use rqchart::internal::views::PodView;
@@ -106,6 +107,22 @@ pub(super) fn merge<'a>(renderer: &'a Renderer, text: &'a str) -> Merged<'a> {
     renderer.merge(&[Layer::File { name: FILE, text: text.as_bytes() }])
 }
 
+/// Returns the values that the page shows, and may write back. `None` if the text has syntax errors.
+///
+/// A number that the CLI refuses, such as `0022`, is the text that was typed. So the page never turns it into 22.
+pub(super) fn shown_values(merged: &Merged<'_>) -> Option<Value> {
+    let mut shown = input::is_readable(merged).then(|| merged.values().clone())?;
+    for finding in merged.findings().iter().filter(|it| matches!(it.code, Code::AmbiguousScalar | Code::InvalidValue)) {
+        if let Some(value @ (Value::Number(_) | Value::Null)) = shown.pointer_mut(&finding.path)
+            && let Some(at) = merged.locate(&finding.path).filter(|at| finding.location.as_ref() == Some(at))
+        {
+            let typed = at.text.chars().skip(at.column.saturating_sub(at.text_start)).take(at.length);
+            *value = typed.collect::<String>().into();
+        }
+    }
+    Some(shown)
+}
+
 /// Renders a text of values.
 pub(super) fn render(release: &ReleaseTarget, text: &str) -> Result<Rendered, String> {
     run(release, text, Operation::Render)
@@ -142,7 +159,7 @@ impl Preview {
         };
         Ok(Self {
             findings: rendered.findings.into_iter().map(PageFinding::from).collect(),
-            values: super::changes::shown_values(merged).unwrap_or_default(),
+            values: shown_values(merged).unwrap_or_default(),
             topology: rendered.topology.as_deref().map(Picture::of),
             summary: rendered.topology.as_deref().map(Summary::of),
             features: rendered.topology.as_deref().map_or_default(features::describe),
