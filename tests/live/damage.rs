@@ -221,11 +221,11 @@ pub fn looking_changes_nothing(release: &Release) -> Outcome {
 pub fn survivor_and_its_archive(release: &Release) -> Outcome {
     fill(release, ITEMS, 3, false)?;
     for ordinal in 0..3 {
-        let damage = if ordinal < 2 { Some(Damage::LogHeader) } else { None };
-        damage
-            .into_iter()
-            .chain([Damage::Emptied("db.sqlite-wal")])
-            .try_for_each(|it| damage_pod(release, ordinal, it, false))?;
+        damage_pod(release, ordinal, Damage::Emptied("db.sqlite-wal"), false)?;
+    }
+    // This comes last, because rqlited can crash of it at once.
+    for ordinal in 0..2 {
+        damage_pod(release, ordinal, Damage::LogHeader, false)?;
     }
     (0..3).for_each(|ordinal| crash(release, ordinal));
     let next = diagnosis(release, &["The Raft log of rqdb-0", "The Raft log of rqdb-1", "rqdb-2 is intact"])?;
