@@ -150,11 +150,25 @@ fn held_backups(cron_job: &Manifest, pods: &[Manifest]) -> Vec<String> {
     succeeded.max_by_key(|pod| created(pod)).map_or_default(held::reported_by)
 }
 
+/// Returns when the last successful pod was created. If it is gone, the time when its Job has ended stands in.
+///
+/// That time is later, and would hide the failure of a job that has started in between.
+fn last_success(cron_job: &Manifest, jobs: &[Manifest], succeeded: &[&Manifest]) -> Option<Timestamp> {
+    let end = time(cron_job, "/status/lastSuccessfulTime");
+    let has_pod = |job: &Manifest| succeeded.iter().any(|pod| is_owned_by(pod, job));
+    let is_pod_there = jobs.iter().any(|job| time(job, "/status/completionTime") == end && has_pod(job));
+    succeeded.iter().copied().filter_map(created).max().max(end.filter(|_| !is_pod_there))
+}
+
+fn is_owned_by(object: &Manifest, owner: &Manifest) -> bool {
+    object.text("/metadata/ownerReferences/0/uid") == Some(owner.uid())
+}
+
 /// Returns the last failure since the last success. Pods know its cause, but a Job deletes them at its deadline.
 fn job_failure(cron_job: &Manifest, jobs: &[Manifest], pods: &[Manifest], now: Timestamp) -> Option<BackupFault> {
     let pods = || pods.iter().filter(|pod| is_pod_of(cron_job, pod));
-    let succeeded = pods().filter(|pod| pod.phase() == Some("Succeeded")).filter_map(created).max();
-    let success = succeeded.max(time(cron_job, "/status/lastSuccessfulTime"));
+    let succeeded: Vec<_> = pods().filter(|pod| pod.phase() == Some("Succeeded")).collect();
+    let success = last_success(cron_job, jobs, &succeeded);
     let from_pods = pods().filter_map(|pod| {
         let is_late = pod.phase() == Some("Pending")
             && items(&pod.status()["initContainerStatuses"]).all(|it| ContainerStatus(it).is_waiting())
@@ -162,7 +176,7 @@ fn job_failure(cron_job: &Manifest, jobs: &[Manifest], pods: &[Manifest], now: T
         let cause = cause::failure(pod).or_else(|| is_late.then(|| cause::explain(pod)))?;
         Some((created(pod), BackupFault::Job { cause: Some(cause) }))
     });
-    let own_jobs = jobs.iter().filter(|job| job.text("/metadata/ownerReferences/0/uid") == Some(cron_job.uid()));
+    let own_jobs = jobs.iter().filter(|job| is_owned_by(job, cron_job));
     let from_jobs = own_jobs.filter_map(|job| {
         let message = job.condition("Failed")["message"].as_str().filter(|_| job.has_condition("Failed"))?;
         let deadline = job.spec()["activeDeadlineSeconds"].as_u64();

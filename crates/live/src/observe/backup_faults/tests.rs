@@ -63,6 +63,16 @@ fn the_last_failure_since_the_last_success_counts() {
 }
 
 #[test]
+fn a_job_that_starts_as_the_successful_one_ends_can_fail() {
+    let cron_job = cron_job(&json!({ "lastSuccessfulTime": at(3) }));
+    let jobs = [manifest(json!({ "metadata": { "uid": "j" }, "status": { "completionTime": at(3) } }))];
+    let mut succeeded = pod(2, "Succeeded", &Value::Null);
+    succeeded.object["metadata"]["ownerReferences"] = json!([{ "uid": "j" }]);
+    let has_failed = |hour| job_failure(&cron_job, &jobs, &[succeeded.clone(), failed(hour, "a")], at(9)).is_some();
+    assert_eq!([1, 3].map(has_failed), [false, true]);
+}
+
+#[test]
 fn a_deadline_is_blamed_only_if_the_pod_has_run() {
     let event = |(name, kind, reason): &(&str, &str, &str)| {
         manifest(json!({ "involvedObject": { "name": name }, "type": kind, "reason": reason, "message": "no room" }))
