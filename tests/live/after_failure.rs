@@ -136,7 +136,7 @@ pub fn earlier_steps(release: &Release) -> Outcome {
     };
     let mut web = workload("Deployment", "sleep");
     container(&mut web)["envFrom"] = json!([{ "secretRef": { "name": "generated" } }]);
-    let mut generator = job("pre-upgrade", "true");
+    let mut generator = job("pre-install", "true");
     apply(release, &[&web, &generator], "--dry-run", 1, &["missing-object"])?;
     release.ok("kubectl create serviceaccount ci")?;
     generator["spec"]["template"]["spec"]["serviceAccountName"] = "ci".into();

@@ -87,7 +87,10 @@ pub fn copies_in_a_store(release: &Release, kind: Kind, is_encrypted: bool) -> O
     other.ok(
         "test -z \"$(kubectl get statefulsets,configmaps,serviceaccounts -l app.kubernetes.io/instance=rqdb -o name)\"",
     )?;
-    other.expect(&format!("{APPLY} --from-copy rqdb.{}", release.namespace), 0, &["Restored"])?;
+    // Half of the rows were deleted, so the first backup is held.
+    let from_newest = format!("{APPLY} --from-copy rqdb.{}", release.namespace);
+    other.expect(&from_newest, 2, &["[held-backup]", oldest])?;
+    other.expect(&format!("{from_newest} --allow held-backup"), 0, &["Restored"])?;
     other.expect_rows(&[500])?;
     other.expect(&format!("{APPLY} --from-copy {oldest}"), 2, &["exists already"])?;
 
