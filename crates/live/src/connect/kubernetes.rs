@@ -190,6 +190,11 @@ pub(crate) fn owner_reference(set: &Manifest, controls: bool) -> Value {
     json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.name, "uid": set.uid(), "controller": controls })
 }
 
+/// Whether the first owner of an object is exactly this one, and not an earlier object with its name.
+pub(crate) fn has_owner(object: &Manifest, owner: &Manifest) -> bool {
+    object.metadata()["ownerReferences"][0]["uid"] == owner.uid()
+}
+
 /// Returns the objects of one kind.
 pub(crate) fn of_kind<'a>(objects: &'a [Manifest], kind: &str) -> Vec<&'a Manifest> {
     objects.iter().filter(|object| object.is_kind(kind)).collect()

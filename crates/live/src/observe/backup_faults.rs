@@ -14,6 +14,7 @@ use rqchart_core::internal::longest_gap;
 use rqchart_core::settings::Quantity;
 use tokio::time::timeout;
 
+use crate::connect::kubernetes::has_owner;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{NodeState, UploadCounts};
 use crate::error::{Result, permitted};
@@ -155,13 +156,9 @@ fn held_backups(cron_job: &Manifest, pods: &[Manifest]) -> Vec<String> {
 /// That time is later, and would hide the failure of a job that has started in between.
 fn last_success(cron_job: &Manifest, jobs: &[Manifest], succeeded: &[&Manifest]) -> Option<Timestamp> {
     let end = time(cron_job, "/status/lastSuccessfulTime");
-    let has_pod = |job: &Manifest| succeeded.iter().any(|pod| is_owned_by(pod, job));
+    let has_pod = |job: &Manifest| succeeded.iter().any(|pod| has_owner(pod, job));
     let is_pod_there = jobs.iter().any(|job| time(job, "/status/completionTime") == end && has_pod(job));
     succeeded.iter().copied().filter_map(created).max().max(end.filter(|_| !is_pod_there))
-}
-
-fn is_owned_by(object: &Manifest, owner: &Manifest) -> bool {
-    object.text("/metadata/ownerReferences/0/uid") == Some(owner.uid())
 }
 
 /// Returns the last failure since the last success. Pods know its cause, but a Job deletes them at its deadline.
@@ -176,7 +173,7 @@ fn job_failure(cron_job: &Manifest, jobs: &[Manifest], pods: &[Manifest], now: T
         let cause = cause::failure(pod).or_else(|| is_late.then(|| cause::explain(pod)))?;
         Some((created(pod), BackupFault::Job { cause: Some(cause) }))
     });
-    let own_jobs = jobs.iter().filter(|job| is_owned_by(job, cron_job));
+    let own_jobs = jobs.iter().filter(|job| has_owner(job, cron_job));
     let from_jobs = own_jobs.filter_map(|job| {
         let message = job.condition("Failed")["message"].as_str().filter(|_| job.has_condition("Failed"))?;
         let deadline = job.spec()["activeDeadlineSeconds"].as_u64();

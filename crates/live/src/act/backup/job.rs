@@ -8,6 +8,7 @@ use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
 use serde_json::{Value, json};
 
+use crate::connect::kubernetes::has_owner;
 use crate::connect::release::Release;
 use crate::error::{Error, ErrorKind, Result};
 use crate::observe::scheduled::{Jobs, new_job};
@@ -29,9 +30,7 @@ impl Release {
     pub(crate) async fn run_backup_job(&self, show: impl Fn(&str)) -> Result<()> {
         let cron_job = self.required_cron_job().await?;
         self.check_not_stopped().await?;
-        let uid = cron_job.uid();
-        let is_own =
-            |job: &&Manifest| job.metadata()["ownerReferences"][0]["uid"] == uid && job.label(TEST_LABEL).is_none();
+        let is_own = |job: &&Manifest| has_owner(job, &cron_job) && job.label(TEST_LABEL).is_none();
         if let Some(job) = self.api.list::<Job>("").await?.iter().filter(is_own).find(|job| ending(job).is_none()) {
             let (name, delete) = (&job.name, self.commands().kubectl(&format!("delete job {}", job.name)));
             return Err(Error::refused(format!(
@@ -44,7 +43,7 @@ impl Release {
         }
         // As with `kubectl create job --from`, the CronJob counts it as one of its own.
         job["metadata"]["annotations"]["cronjob.kubernetes.io/instantiate"] = json!("manual");
-        job["metadata"]["ownerReferences"] = json!([{ "apiVersion": "batch/v1", "kind": "CronJob", "name": cron_job.name, "uid": uid, "controller": true }]);
+        job["metadata"]["ownerReferences"] = json!([{ "apiVersion": "batch/v1", "kind": "CronJob", "name": cron_job.name, "uid": cron_job.uid(), "controller": true }]);
         let name = self.api.create::<Job>(&job).await?.name;
         self.options.step(&format!("Waiting for Job/{name}"));
         let (jobs, shown) = (self.jobs(), Mutex::default());
