@@ -1,6 +1,7 @@
 //! `apply`, `restore` and `recover`, each with a failure in the middle. The API server is real, and the pods are mocks.
 
 use std::fs;
+use std::time::Duration;
 
 use rqchart_tests::api_server::ApiServer;
 use rqchart_tests::proxy::Proxy;
@@ -56,6 +57,10 @@ fn operations_that_fail_in_the_middle_lose_nothing_and_can_be_finished() {
         0,
         &[],
     );
+
+    // The pods aren't to blame if the API server stalls while they are asked.
+    release.proxy.rules().stall = Some(Duration::from_secs(15));
+    release.expect("status", 0, &["is healthy"]);
 
     release.expect(
         "apply rqdb --yes --reuse-values --set image.tag=missing --timeout 30",

@@ -21,6 +21,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 use tokio::net::TcpListener;
 use tokio::sync::oneshot;
+use tokio::time::Instant;
 
 use crate::rqlited::{Process, wait};
 use certificates::Authority;
@@ -50,6 +51,10 @@ pub struct Rules {
     pub bytes: usize,
     /// Whether open connections break, and new requests get the status 500.
     pub is_down: bool,
+    /// From the next forwarded port on, all requests wait so long.
+    pub stall: Option<Duration>,
+    /// When that wait ends.
+    pub stall_end: Option<Instant>,
     /// Whether forwarded ports lead nowhere, as with gVisor.
     pub is_sandboxed: bool,
     /// Whether the StatefulSet in the namespace `default` gets the pods of [`Proxy::pods`].
@@ -76,7 +81,7 @@ impl Proxy {
         wait("kubectl proxy", || socket.exists(), String::new);
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let listener = runtime.block_on(TcpListener::bind("127.0.0.1:0")).unwrap();
-        let authority = Authority::new(folder.path());
+        let authority = Arc::new(Authority::new(folder.path()));
         fs::write(folder.path().join("kubeconfig"), authority.kubeconfig(listener.local_addr().unwrap(), namespace))
             .unwrap();
         let (rules, (stop, stopped)) = (Arc::default(), oneshot::channel());
@@ -124,7 +129,7 @@ async fn control(socket: &Path, rules: &Mutex<Rules>, pods: &Mutex<MockCluster>)
 
 async fn serve(
     listener: &TcpListener,
-    authority: &Authority,
+    authority: &Arc<Authority>,
     socket: &Path,
     rules: &Arc<Mutex<Rules>>,
     pods: &Arc<Mutex<MockCluster>>,
@@ -132,7 +137,11 @@ async fn serve(
     let (acceptor, mut renewal) = (authority.acceptor(), tokio::time::interval(Duration::from_secs(10)));
     loop {
         tokio::select! {
-            _ = renewal.tick() => authority.issue_credentials(),
+            _ = renewal.tick() => {
+                // On a busy disk, writing the file would hold up all requests.
+                let authority = Arc::clone(authority);
+                tokio::task::spawn_blocking(move || authority.issue_credentials());
+            }
             Ok((stream, _)) = listener.accept() => {
                 _ = stream.set_nodelay(true);
                 let (handshake, socket, rules) = (acceptor.accept(stream), socket.to_owned(), Arc::clone(rules));

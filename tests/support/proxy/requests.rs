@@ -25,6 +25,10 @@ pub(super) async fn handle(
     let (mut from_client, mut head) = (BufReader::new(from_client), String::new());
     while from_client.read_line(&mut head).await? > 2 {}
     let Some(kind) = kind(&head) else { return Ok(()) };
+    let stall_end = stall_end(&mut rules.lock().unwrap(), &kind);
+    if let Some(end) = stall_end {
+        sleep_until(end).await;
+    }
     let fault = choose_fault(&mut rules.lock().unwrap(), kind);
     if let Some(fault) = fault.filter(|fault| *fault != Fault::ResetAfter) {
         if fault == Fault::Status500 {
@@ -63,6 +67,13 @@ pub(super) async fn handle(
         result = pass(from_client, to_server, rules, &last) => result,
         () = cut => Ok(()),
     }
+}
+
+fn stall_end(rules: &mut Rules, kind: &str) -> Option<Instant> {
+    if let Some(length) = rules.stall.take_if(|_| kind.ends_with("/portforward")) {
+        rules.stall_end = Some(Instant::now() + length);
+    }
+    rules.stall_end
 }
 
 fn choose_fault(rules: &mut Rules, kind: String) -> Option<Fault> {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
@@ -53,7 +54,12 @@ impl Release {
         // Its way to all nodes can also be slow.
         let is_slow = answers.iter().flatten().all(|answer| answer.is_unreachable)
             && seen.pods.iter().any(|pod| pod.unready.is_none());
-        Ok(if is_slow { ask_within(3 * PATIENCE).await } else { answers })
+        if !is_slow {
+            return Ok(answers);
+        }
+        // The server itself may have stalled. This request waits for it, or fails with that reason.
+        self.api.get::<StatefulSet>(&self.voters().name).await?;
+        Ok(ask_within(3 * PATIENCE).await)
     }
 
     async fn ask(
