@@ -35,6 +35,7 @@ const PICTURES = {
     await page.getByRole("radio", { name: "1 pod" }).check();
     await page.getByRole("button", { name: "Next: review the change" }).click();
     await page.locator(".cluster-bar").getByText("This change is dangerous").waitFor();
+    await page.locator("#settings-panel").evaluate((panel) => panel.scrollTo(0, 0));
   },
   simulate: async (page) => {
     await show(page, "Simulate");
@@ -69,6 +70,7 @@ for (const [name, take] of Object.entries(PICTURES)) {
   await take(page);
   // On a phone the findings are hidden while the result is open.
   await page.locator('.findings[aria-busy="false"]').waitFor({ state: "attached" });
+  await page.locator(".readiness:not(:empty)").waitFor({ state: "attached" });
   await page.waitForTimeout(2500);
   await page.screenshot({ path: fileURLToPath(new URL(`../docs/${name}.png`, import.meta.url)) });
   await context.close();
