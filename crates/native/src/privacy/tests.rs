@@ -32,7 +32,7 @@ fn collect_free(setting: Setting<'_>, path: &str, found: &mut BTreeSet<String>) 
     if is_open || is_text && !is_public && !setting.is_secret() {
         found.insert(path.trim_start_matches('.').to_owned());
     }
-    for entry in entries {
+    if let Some(entry) = entries {
         collect_free(entry, path, found);
     }
     setting.names().for_each(|name| collect_free(setting.child(name).unwrap(), &format!("{path}.{name}"), found));
