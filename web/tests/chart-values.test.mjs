@@ -259,3 +259,12 @@ for (const [values, ...tasks] of [
     assert.match(page.readiness.value.text, tasks.length === 0 ? /^Ready/ : /^Not ready/);
   });
 }
+
+it("a lint that a later one has superseded hasn't failed", { skip }, async () => {
+  await open("replicas: 5\n");
+  const now = page.draft.value;
+  await Promise.all([page.lint(now), page.lint({ ...now, text: "replicas: 7\n" })]);
+  assert.equal(page.lintState.value, "pending");
+  await page.lint(now);
+  assert.equal(page.lintState.value, "done");
+});

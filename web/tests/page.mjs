@@ -309,24 +309,29 @@ export const slowWorker = (page) => workersOf(page)[1];
 export const TYPING_CALLS = ["preview", "edit", "sizes", "locate", "share", "offer", "conceal", "open", "commands", "convert", "load", "parse", "decode"];
 
 /**
- * Holds back the answers to all calls but those in `except`. Returns a function that lets them through.
+ * Holds back the answers to all calls but those in `except`, or `only` to one call. Returns a function that lets them through.
  * It holds the calls in the page, because the page replaces a worker that takes three seconds for a superseded call.
  */
-export async function holdAnswers(page, { except = [] } = {}) {
-  await page.evaluate((passing) => {
+export async function holdAnswers(page, { except = [], only } = {}) {
+  await page.evaluate(([passing, wanted]) => {
     const { postMessage } = Worker.prototype;
     const held = [];
     Worker.prototype.postMessage = function (message) {
-      if ("module" in message || passing.includes(message.call)) postMessage.call(this, message);
+      const isHeld = wanted === undefined ? !passing.includes(message.call) : message.call === wanted;
+      if ("module" in message || !isHeld) postMessage.call(this, message);
       else held.push([this, message]);
     };
+    globalThis.isHeld = (call) => held.some(([, message]) => message.call === call);
     globalThis.releaseCalls = () => {
       Worker.prototype.postMessage = postMessage;
       for (const [worker, message] of held) worker.postMessage(message);
     };
-  }, except);
+  }, [except, only]);
   return () => page.evaluate(() => globalThis.releaseCalls());
 }
+
+/** Waits until `holdAnswers` holds a call. */
+export const whenHeld = (page, call) => page.waitForFunction((name) => globalThis.isHeld(name), call);
 
 /** Waits until the engine has answered all earlier calls and the page has drawn the result. For checks that nothing happens. */
 export async function allAnswered(page) {

@@ -217,25 +217,35 @@ async function createQueue() {
   };
   const queue = new WorkerQueue(createWorker, () => undefined, (message) => failures.push(message));
   /** Resolves to the answer or the error. */
-  const ask = (call, request = {}) => queue.ask(call, JSON.stringify(request)).then((answer) => answer, (error) => error);
+  const ask = (call, request = {}, series = undefined) => queue.ask(call, JSON.stringify(request), series).then((answer) => answer, (error) => error);
   return { ask, workers, failures, Crashed, Superseded, Unavailable };
 }
 
 describe("a worker's queue", () => {
+  const TYPING = Symbol("typing");
+
   it("sends one call at a time, and drops superseded ones with their answers", async () => {
     const { ask, workers, Superseded } = await createQueue();
-    const [first, second, third] = [ask("preview", 1), ask("preview", 2), ask("preview", 3)];
+    const [first, second, third] = [ask("preview", 1, TYPING), ask("preview", 2, TYPING), ask("preview", 3, TYPING)];
     const [worker] = workers;
     assert.equal(worker.received.length, 0);
     worker.reply({ ready: true });
     assert.deepEqual(worker.received.map(({ request }) => request), ["3"]);
     assert.ok((await first) instanceof Superseded && (await second) instanceof Superseded);
-    const fourth = ask("preview", 4);
+    const fourth = ask("preview", 4, TYPING);
     assert.equal(worker.received.length, 1);
     worker.answer("third");
     assert.ok((await third) instanceof Superseded);
     worker.answer("fourth");
     assert.equal(await fourth, "fourth");
+  });
+
+  it("answers the same call for each series", async () => {
+    const { ask, workers } = await createQueue();
+    const answers = [ask("share", 1, Symbol("dialog")), ask("share", 2, Symbol("address")), ask("share", 3)];
+    workers[0].reply({ ready: true });
+    for (const answer of ["a", "b", "c"]) workers[0].answer(answer);
+    assert.deepEqual(await Promise.all(answers), ["a", "b", "c"]);
   });
 
   it("answers every edit", async () => {
@@ -287,16 +297,16 @@ describe("a worker's queue", () => {
     const { ask, workers, Superseded } = await createQueue();
     mock.timers.enable({ apis: ["setTimeout"] });
     try {
-      const first = ask("preview", 1);
+      const first = ask("preview", 1, TYPING);
       workers[0].reply({ ready: true });
-      const second = ask("preview", 2);
+      const second = ask("preview", 2, TYPING);
       mock.timers.tick(2000);
       assert.ok(!workers[0].isTerminated);
       mock.timers.tick(1000);
       assert.ok((await first) instanceof Superseded);
       assert.ok(workers[0].isTerminated);
       workers[1].reply({ ready: true });
-      const third = ask("preview", 3);
+      const third = ask("preview", 3, TYPING);
       workers[1].answer("second");
       assert.ok((await second) instanceof Superseded);
       mock.timers.tick(3000);

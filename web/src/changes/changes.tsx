@@ -116,9 +116,11 @@ function Comparison({ source }: { source: Source }) {
   );
 }
 
+const SERIES = Symbol("diff");
+
 /** The engine compares lines only within one chart. */
 function ComparisonInChart({ source }: { source: Source }) {
-  const compare = async ({ release, text }: Draft): Promise<Difference | null> => ask("diff", { release, from: source.text, to: text });
+  const compare = async ({ release, text }: Draft): Promise<Difference | null> => ask("diff", { release, from: source.text, to: text }, SERIES);
   // Null if the values to compare with have errors.
   const { answer: difference, failure, isOutdated } = useAnswer(compare, source.text);
   if (difference === null) return <p class="empty">{TEXT.notes.nothingToCompare}</p>;

@@ -58,11 +58,11 @@ export function waitForCharts(loading: Promise<void>): void {
 
 export const whenChartsLoaded = async (): Promise<void> => loadingCharts ?? undefined;
 
-/** Calls the engine in a worker. */
-export async function ask<C extends Call>(call: C, request: Calls[C][0]): Promise<Calls[C][1]> {
+/** Calls the engine in a worker. The call supersedes the earlier calls of its `series`, which then fail with `Superseded`. */
+export async function ask<C extends Call>(call: C, request: Calls[C][0], series?: symbol): Promise<Calls[C][1]> {
   if (loadingCharts !== null && call !== "load" && call !== "parse") await loadingCharts;
   if (hasNoEngine.value) throw new Unavailable();
-  return queueFor(call).ask(call, JSON.stringify(request));
+  return queueFor(call).ask(call, JSON.stringify(request), series);
 }
 
 /** Loads the package of a chart, given as base64, into all workers. */

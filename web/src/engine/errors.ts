@@ -1,7 +1,7 @@
 // Why a call has no answer.
 import { TEXT } from "../text.ts";
 
-/** A newer call of the same kind replaced this one. */
+/** A newer call of the same series replaced this one. */
 export class Superseded extends Error {}
 
 /** The engine isn't available. */
@@ -27,7 +27,7 @@ export function messageOf(error: unknown): string | null {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Waits for an answer. Returns null if a newer call of the same kind has replaced this one. */
+/** Waits for an answer. Returns null if a newer call of the same series has replaced this one. */
 export const unlessSuperseded = async <T>(answer: Promise<T>): Promise<T | null> =>
   answer.catch((error: unknown) => {
     if (error instanceof Superseded) return null;

@@ -6,12 +6,12 @@ import { answerTime, crash } from "./status.ts";
 interface PendingCall extends CallRequest {
   resolve: (answer: unknown) => void;
   reject: (error: Error) => void;
+  /** A call supersedes the earlier calls of its series. Calls without one are answered in turn. */
+  series?: symbol | undefined;
   /** When it was sent to the worker. */
   sentAt: number;
 }
 
-/** Calls of which only the latest matters: a new one supersedes earlier ones. All others are answered in turn. */
-const LATEST_ONLY: ReadonlySet<Call> = new Set<Call>(["preview", "origins", "diff", "share", "offer", "simulator", "play", "lint"]);
 /** After this many milliseconds a superseded call no longer blocks the worker: the worker is restarted. */
 const MAX_WAIT = 3000;
 /** After this many crashes without an answer in between, the worker isn't restarted any more. */
@@ -27,6 +27,7 @@ let nextId = 1;
 /** The requests that load the user's charts. Each worker gets them before its next call, also after a restart. */
 export const chartRequests: string[] = [];
 const runsChart = ({ call }: PendingCall): boolean => call === "load" || chartRequests.length > 0;
+const supersedes = (later: PendingCall, earlier: PendingCall): boolean => later.series !== undefined && later.series === earlier.series;
 
 export class WorkerQueue {
   #worker: Worker | null = null;
@@ -56,19 +57,17 @@ export class WorkerQueue {
   }
 
   /** Calls the engine. The first call starts the worker. */
-  async ask<C extends Call>(call: C, request: string): Promise<Calls[C][1]> {
+  async ask<C extends Call>(call: C, request: string, series?: symbol): Promise<Calls[C][1]> {
     return new Promise<Calls[C][1]>((resolve, reject) => {
-      this.#enqueue({ id: nextId++, call, request, resolve: resolve as (answer: unknown) => void, reject, sentAt: 0 });
+      this.#enqueue({ id: nextId++, call, request, series, resolve: resolve as (answer: unknown) => void, reject, sentAt: 0 });
     });
   }
 
   #enqueue(pending: PendingCall): void {
     if (this.#worker === null) this.start();
-    if (LATEST_ONLY.has(pending.call)) {
-      for (const earlier of this.#waiting) if (earlier.call === pending.call) earlier.reject(new Superseded());
-      this.#waiting = this.#waiting.filter((other) => other.call !== pending.call);
-      if (this.#current?.call === pending.call) this.#limitWait(this.#current);
-    }
+    for (const earlier of this.#waiting) if (supersedes(pending, earlier)) earlier.reject(new Superseded());
+    this.#waiting = this.#waiting.filter((earlier) => !supersedes(pending, earlier));
+    if (this.#current !== null && supersedes(pending, this.#current)) this.#limitWait(this.#current);
     this.#waiting.push(pending);
     this.#sendNext();
   }
@@ -129,7 +128,7 @@ export class WorkerQueue {
   }
 
   #settle(pending: PendingCall, reply: Exclude<CallReply, { ready: true } | { crash: string }>): void {
-    if (LATEST_ONLY.has(pending.call) && this.#waiting.some((other) => other.call === pending.call)) {
+    if (this.#waiting.some((later) => supersedes(later, pending))) {
       pending.reject(new Superseded());
       return;
     }

@@ -33,6 +33,7 @@ let draftBesideLink: Draft | null = null;
 const DELAY = 300;
 /** Browsers and chat programs cut off longer links. */
 export const MAX_LENGTH = 30_000;
+const SERIES = Symbol("address");
 
 /** The link that the page has opened or written last. Browsers change the address before they send `popstate`. */
 let knownHash = currentLink();
@@ -118,7 +119,7 @@ async function openLink(hash: string, values: string): Promise<void> {
 /** Makes the link of a draft, and writes it into the address if the draft is still open. */
 function updateAddress(of: Draft, scenario: string, running = isRunning.peek()): void {
   const missing = missingValues.peek();
-  ask("share", { ...of, running, missing }).then(
+  ask("share", { ...of, running, missing }, SERIES).then(
     ({ link: values }) => {
       const link = values + scenario;
       const isTooLong = link.length > MAX_LENGTH;

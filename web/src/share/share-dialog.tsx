@@ -38,11 +38,13 @@ interface Offer {
   rows: readonly FreeText[];
 }
 
+const SERIES = Symbol("offer");
+
 async function makeOffer(now: Draft): Promise<Offer> {
   const request = { ...now, running: isRunning.peek(), missing: missingValues.peek() };
-  const { shared, texts: rows } = await ask("offer", request);
+  const { shared, texts: rows } = await ask("offer", request, SERIES);
   const chosen = rows.filter(isTicked).map(({ path }) => path);
-  return { ...(chosen.length === 0 ? shared : await ask("share", { ...request, chosen })), rows };
+  return { ...(chosen.length === 0 ? shared : await ask("share", { ...request, chosen }, SERIES)), rows };
 }
 
 /** While a choice isn't in the link yet, the rows stay, but there is no link. */

@@ -12,6 +12,7 @@ import { builtIn, selectedText } from "./scenarios.ts";
 
 /** With the same seed a scenario always has the same result. */
 export const SEED = 1;
+const SERIES = Symbol("play");
 
 /** Whether the tab is open. */
 export const isOpen = signal(false);
@@ -33,7 +34,7 @@ let last: { simulator: Json; text: string; answer: Promise<Played> } | null = nu
 export async function simulate(text: string): Promise<Played> {
   const input = simulator.peek();
   if (last?.simulator !== input || last.text !== text) {
-    last = { simulator: input, text, answer: ask("play", { simulator: input, text, seed: SEED }) };
+    last = { simulator: input, text, answer: ask("play", { simulator: input, text, seed: SEED }, SERIES) };
   }
   return last.answer;
 }
@@ -48,6 +49,7 @@ effect(() => {
   if (!isOpen.value || now === null || now === simulatedDraft) return undefined;
   return afterPause(() => {
     simulatorOf(now).then((answer) => {
+      if (now !== renderedDraft.peek()) return;
       simulatedDraft = now;
       if (answer !== null) simulator.value = reuse(simulator.value, answer);
     }, fail);

@@ -1,5 +1,6 @@
 // What `rqchart lint` adds to a preview, and the chart's notes. It simulates each single fault, so it runs when the user pauses.
 import { batch, computed, effect, signal } from "@preact/signals";
+import { unlessSuperseded } from "../engine/errors.ts";
 import type { Finding, Workload } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
 import { lintOf } from "./answers.ts";
@@ -44,11 +45,11 @@ async function inspect(now: Draft) {
 
 export async function lint(now: Draft): Promise<void> {
   // The tab Simulate reports why the second worker can't be started. The other findings don't depend on it.
-  const linted = await inspect(now).catch(() => null);
-  if (checkedDraft.peek() !== now) return;
+  const linted = await unlessSuperseded(inspect(now)).catch(() => "failed" as const);
+  if (linted === null || checkedDraft.peek() !== now) return;
   batch(() => {
-    lastLint.value = { draft: now, hasFailed: linted === null };
-    if (linted === null) return;
+    lastLint.value = { draft: now, hasFailed: linted === "failed" };
+    if (linted === "failed") return;
     lintFindings.value = reuse(lintFindings.value, linted.findings);
     entrances.value = reuse(entrances.value, linted.entrances);
     doubts.value = reuse(doubts.value, linted.doubts);

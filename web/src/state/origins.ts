@@ -7,6 +7,8 @@ import { afterPause } from "./pause.ts";
 import { renderedDraft } from "./results.ts";
 import type { Draft } from "./work.ts";
 
+const SERIES = Symbol("origins");
+
 const latest = signal<{ draft: Draft; origins: Origins | null } | null>(null);
 /** The origins that were determined last, maybe for an earlier draft. They are good enough to count lines. */
 export const latestOrigins = computed(() => latest.value?.origins ?? null);
@@ -19,9 +21,9 @@ export const origins = computed(() => (areOriginsCurrent.value ? latestOrigins.v
 export function followOrigins(areNeeded: ReadonlySignal<boolean>): void {
   effect(() => {
     const now = renderedDraft.value;
-    if (!areNeeded.value || now === null || now === latest.peek()?.draft) return undefined;
+    if (!areNeeded.value || now === null || areOriginsCurrent.value) return undefined;
     const work = (): void => {
-      ask("origins", now).then(
+      ask("origins", now, SERIES).then(
         (answer) => {
           latest.value = { draft: now, origins: answer };
         },

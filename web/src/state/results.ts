@@ -201,10 +201,12 @@ function check(now: Draft): void {
   else previewOf(now).then((preview) => accept(now, preview), fail);
 }
 
+const SERIES = Symbol("preview");
+
 /** A chart that never ends is a finding, so that the user can go on with the values. */
 async function previewOf(now: Draft): Promise<Preview> {
   try {
-    return await ask("preview", now);
+    return await ask("preview", now, SERIES);
   } catch (error) {
     if (!(error instanceof TooCostly)) throw error;
     const [parsed = null] = await ask("parse", now.text);

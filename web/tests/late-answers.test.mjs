@@ -1,0 +1,65 @@
+// Answers of the engine that come after the user has gone on.
+import assert from "node:assert/strict";
+import { allAnswered, checked, eventually, expectCount, holdAnswers, importValues, linked, replicas, show, test, useBrowser, whenHeld } from "./page.mjs";
+
+useBrowser();
+
+const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
+
+/** Waits until the page has asked for the link of its address. Timers run in order, so a slow machine changes nothing. */
+const afterAddressDelay = (page) => page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 400)));
+
+test("the dialog Share gets its link, although the address asks for one meanwhile", async (page) => {
+  const link = page.getByRole("textbox", { name: "Link" });
+  await importValues(page, "podAnnotations: { team: storage }\n");
+  await press(page, "Share");
+  await press(page, "Tick all");
+  await page.keyboard.press("Escape");
+  await show(page, "Install");
+  const tool = await page.getByRole("radio", { name: "Helm", exact: true }).elementHandle();
+  await linked(page);
+  await afterAddressDelay(page);
+  await allAnswered(page);
+
+  const release = await holdAnswers(page, { only: "share" });
+  await press(page, "Share");
+  await whenHeld(page, "share");
+  await tool.dispatchEvent("click");
+  await afterAddressDelay(page);
+  await release();
+  await eventually(async () => assert.match(await link.inputValue(), /tool=helm/));
+  await page.waitForURL(/tool=helm/);
+});
+
+/** Sets five replicas, and undoes that while the engine works on one call for them. */
+async function undoDuring(page, call) {
+  await allAnswered(page);
+  const release = await holdAnswers(page, { only: call });
+  await replicas(page).fill("5");
+  await whenHeld(page, call);
+  await press(page, "Undo");
+  await checked(page);
+  await release();
+  await allAnswered(page);
+}
+
+test("the simulation has the pods of the values that Undo has restored", async (page) => {
+  const pods = page.locator(".stage").getByRole("button", { name: /^rqlite-\d, / });
+  await show(page, "Simulate");
+  await expectCount(pods, 3);
+  await undoDuring(page, "simulator");
+  // A run follows the first answer.
+  await allAnswered(page);
+  assert.equal(await pods.count(), 3);
+});
+
+test("a line leads to its setting after Undo", async (page) => {
+  const setting = page.locator(".origins").getByRole("button", { name: "formation" });
+  const select = () => page.locator(".line", { hasText: "podManagementPolicy" }).click();
+  await show(page, "Manifests");
+  await select();
+  await setting.waitFor();
+  await undoDuring(page, "origins");
+  if ((await page.locator(".line.selected").count()) === 0) await select();
+  await setting.waitFor();
+});
