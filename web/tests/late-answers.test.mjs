@@ -1,6 +1,8 @@
 // Answers of the engine that come after the user has gone on.
 import assert from "node:assert/strict";
-import { allAnswered, checked, eventually, expectCount, holdAnswers, importValues, linked, replicas, show, test, useBrowser, whenHeld } from "./page.mjs";
+import {
+  allAnswered, checked, eventually, expectCount, expectValues, holdAnswers, importValues, linked, openTab, ready, replicas, show, test, useBrowser, whenHeld,
+} from "./page.mjs";
 
 useBrowser();
 
@@ -62,4 +64,41 @@ test("a line leads to its setting after Undo", async (page) => {
   await undoDuring(page, "origins");
   if ((await page.locator(".line.selected").count()) === 0) await select();
   await setting.waitFor();
+});
+
+/** Imports three replicas and sets five. Returns the function that lets the engine go on with a call for that edit. */
+async function editUntil(page, call) {
+  await importValues(page, "replicas: 3\n");
+  await linked(page);
+  const release = await holdAnswers(page, { only: call });
+  await replicas(page).fill("5");
+  await whenHeld(page, call);
+  return release;
+}
+
+test("Undo takes back the edit that the form shows, before the engine has written it", async (page) => {
+  const release = await editUntil(page, "edit");
+  await press(page, "Undo");
+  await release();
+  await checked(page);
+  await expectValues(page, "replicas: 3\n");
+  await press(page, "Redo");
+  await expectValues(page, "replicas: 5\n");
+});
+
+test("an edit doesn't change the values that have replaced its own", async (page) => {
+  const release = await editUntil(page, "edit");
+  await page.locator("summary", { hasText: "Examples" }).click();
+  await press(page, "Use Defaults");
+  await release();
+  await checked(page);
+  await expectValues(page, "");
+});
+
+test("a new tab gets the last edit, although its tab was reloaded at once", async (page, { context, url }) => {
+  await editUntil(page, "conceal");
+  await page.reload();
+  await ready(page);
+  await linked(page);
+  await expectValues(await openTab(context, url), "replicas: 5\n");
 });

@@ -202,7 +202,7 @@ export const fieldOf = (page, path) => page.locator(`[data-path="${path}"]`).get
 /** Returns what the browser has stored for this tab. */
 export const stored = (page, key) => page.evaluate((name) => JSON.parse(sessionStorage.getItem(`rqchart.${name}`) ?? "null"), key);
 
-/** Waits until the address has the link of the present values, and the browser has stored both. */
+/** Waits until the address has the link of the present values, and the browser has stored both, also for new tabs. */
 export const linked = (page) =>
   page.waitForFunction(() => {
     // Until the engine has made an edit, the link fits the values from before it.
@@ -210,8 +210,10 @@ export const linked = (page) =>
     // The page stores the present values after a pause, or when it is left. Without this, the stored ones may be earlier ones.
     dispatchEvent(new Event("pagehide"));
     // The page of a hosted chart has keys of its own.
-    const own = Object.keys(sessionStorage).find((key) => key.startsWith(`rqchart ${location.pathname.replace(/[^/]*$/, "")} `) && key.endsWith(" document"));
-    const { link, text } = JSON.parse(sessionStorage.getItem(own ?? "rqchart.document") ?? "{}");
+    const own = Object.keys(sessionStorage).find((name) => name.startsWith(`rqchart ${location.pathname.replace(/[^/]*$/, "")} `) && name.endsWith(" document"));
+    const key = own ?? "rqchart.document";
+    if (sessionStorage.getItem(key.replace(/document$/, "copying")) !== null) return false;
+    const { link, text } = JSON.parse(sessionStorage.getItem(key) ?? "{}");
     return link !== undefined && (text === "" || location.hash.startsWith(`#${link}`));
   });
 

@@ -33,7 +33,7 @@ before(async () => {
   const root = fileURLToPath(new URL("..", import.meta.url));
   vite = await createServer({ root, configFile: false, logLevel: "error", server: { middlewareMode: true, ws: false, watch: null }, optimizeDeps: { noDiscovery: true } });
   const modules = `engine/client state/about state/data state/draft state/edits state/features state/json state/notice state/results state/samples state/unfinished
-    state/work state/existing state/plan state/size-warnings state/tool state/visits share/choices share/import state/method
+    state/work state/existing state/plan state/size-warnings state/tool state/undo state/visits share/choices share/import state/method
     changes/open form/corrections form/visible install/load-command manifests/purposes start/answering start/names start/questions start/sizes start/switches
     form/field-value form/own/descriptions form/schema form/secrets form/typed start/essentials state/charts state/lint state/readiness state/views
     form/own/causes form/own/effects form/own/free form/own/masks form/own/passwords share/texts start/guesses state/chart state/package state/site`;

@@ -1,4 +1,4 @@
-import { redo, undo } from "../state/draft.ts";
+import { redo, undo } from "../state/undo.ts";
 
 const TEXT_FIELDS = "textarea, input:is([type=text], [type=search], [type=password], :not([type]))";
 /** Text fields that show the draft. All others, such as search fields, have their own undo. */

@@ -2,7 +2,7 @@
 import { batch, computed, signal } from "@preact/signals";
 import type { ReleaseTarget } from "../engine/types.ts";
 import { charts, hostedChart } from "./charts.ts";
-import { addChange, type History, newHistory, redo as redoIn, undo as undoIn } from "./history.ts";
+import { addChange, type History, newHistory, redo, undo } from "./history.ts";
 import { migrate } from "./migration.ts";
 import { load } from "./store.ts";
 import { type Draft, firstWork, isBlank, onHost, type Work } from "./work.ts";
@@ -93,5 +93,5 @@ function restore(to: History<Work>): void {
   setHistory(to);
   fieldResets.value += 1;
 }
-export const undo = (): void => restore(undoIn(history.peek()));
-export const redo = (): void => restore(redoIn(history.peek()));
+export const stepBack = (): void => restore(undo(history.peek()));
+export const stepForward = (): void => restore(redo(history.peek()));

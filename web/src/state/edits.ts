@@ -82,20 +82,31 @@ export function editLater(undoStep: string, prepare: () => Promise<Changes>): vo
   lastPreparation = lastPreparation.then(work).catch(refuse).finally(() => (preparations.value -= 1));
 }
 
+/** Runs an action when all earlier edits are in the text. */
+export function afterEdits(action: () => void): void {
+  if (pendingEdits.peek().length === 0 && !isPreparingEdits.peek()) return action();
+  return editLater("", async () => {
+    await lastEdit;
+    action();
+    return [];
+  });
+}
+
 let lastEdit: Promise<void> = Promise.resolve();
 
-/** Changes one setting, after all pending edits and in the text that they leave. */
+/** Changes one setting, after all pending edits and in the text that they leave. The edit is dropped if other work is open by then. */
 export const edit = (change: Edit): void => enqueue(change, Date.now());
 
 function enqueue(change: Edit, time: number): void {
-  const finish = (update: () => void): void =>
+  const id = workId.peek();
+  const finish = (update?: () => void): void =>
     batch(() => {
-      update();
+      update?.();
       pendingEdits.value = pendingEdits.value.filter((other) => other !== change);
     });
   const work = async (): Promise<void> => {
     try {
-      while (pendingEdits.peek().includes(change)) {
+      while (pendingEdits.peek().includes(change) && workId.peek() === id) {
         const before = draft.peek();
         const addedKeys = await keysAddedBy(change, before);
         const answer = await askEdit(before, change);
@@ -104,6 +115,7 @@ function enqueue(change: Edit, time: number): void {
         finish(() => accept(before, answer, change, time, addedKeys));
         return;
       }
+      finish();
     } catch (error) {
       finish(() => {
         refuse(error);

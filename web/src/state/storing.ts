@@ -4,7 +4,7 @@ import { checkEarlier, forOtherTabs, forThisTab, releasePasswords } from "./conc
 import { changedWork, storedWork, work, workId } from "./draft.ts";
 import { isObject } from "./json.ts";
 import { discard, openKey } from "./previous.ts";
-import { load, NEW_TABS, onChange, save, THIS_TAB } from "./store.ts";
+import { load, NEW_TABS, onChange, read, remove, save, THIS_TAB } from "./store.ts";
 import type { Draft, Work } from "./work.ts";
 import { isStoredWork } from "./work-format.ts";
 
@@ -28,11 +28,24 @@ function storeSoon(): void {
   storeTimer = setTimeout(store, STORE_DELAY);
 }
 
-let lastCopy: Promise<void> = Promise.resolve();
-
 async function storeForNewTabs(now: Work, ownLink: string | undefined): Promise<void> {
+  // New tabs don't start with the draft of a link, unless the user has changed it.
+  if (now.isLinked) return;
   const copy = await forOtherTabs(now, load("document", isStoredWork, [NEW_TABS]));
   isInNewTabs.value = save("document", { ...copy, link: ownLink }, [NEW_TABS]);
+}
+
+/** This tab has the key while its copy for new tabs waits for the engine, so that a reload doesn't lose the copy. */
+const COPYING = "copying";
+let lastCopy: Promise<void> = Promise.resolve();
+
+async function copyForNewTabs(now: Work, ownLink: string | undefined): Promise<void> {
+  save(COPYING, true, [THIS_TAB]);
+  // The page reports an engine that has failed.
+  const copy = lastCopy.then(async () => storeForNewTabs(now, ownLink)).catch(() => undefined);
+  lastCopy = copy;
+  await copy;
+  if (lastCopy === copy) remove([COPYING], THIS_TAB);
 }
 
 function store(): void {
@@ -43,8 +56,7 @@ function store(): void {
   const ownLink = linkedDraft === now.draft ? link : undefined;
   save("linked", { link }, [THIS_TAB]);
   isInThisTab.value = save("document", { ...forThisTab(now), link: ownLink }, [THIS_TAB]);
-  // New tabs don't start with the draft of a link, unless the user has changed it. The page reports an engine that has failed.
-  if (hasNewWork && !now.isLinked) lastCopy = lastCopy.then(async () => storeForNewTabs(now, ownLink)).catch(() => undefined);
+  if (hasNewWork) void copyForNewTabs(now, ownLink);
   hasNewWork &&= ownLink === undefined;
 }
 
@@ -68,6 +80,7 @@ const checkOpenWork = (): void => void checkEarlier(work.peek()).catch(() => nul
 
 export function followWork(): void {
   checkOpenWork();
+  if (read(THIS_TAB, COPYING) === true) void copyForNewTabs(work.peek(), storedWork?.link);
   onChange(workId, checkOpenWork);
   onChange(work, storeSoon);
   onChange(changedWork, (changed) => {
