@@ -1,12 +1,11 @@
 // Answers of the engine that come after the user has gone on.
 import assert from "node:assert/strict";
 import {
-  allAnswered, checked, eventually, expectCount, expectValues, holdAnswers, importValues, linked, openTab, ready, replicas, show, test, useBrowser, whenHeld,
+  allAnswered, checked, eventually, expectCount, expectValues, holdAnswers, importValues, linked, openTab, press, ready, replicas, show, test, useBrowser,
+  whenHeld,
 } from "./page.mjs";
 
 useBrowser();
-
-const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 
 /** Waits until the page has asked for the link of its address. Timers run in order, so a slow machine changes nothing. */
 const afterAddressDelay = (page) => page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 400)));

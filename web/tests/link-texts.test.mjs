@@ -1,6 +1,8 @@
 // What a link leaves out, and how its recipient enters that.
 import assert from "node:assert/strict";
-import { DEVICES, eventually, expectCount, expectNoBarriers, expectText, expectValues, importValues, linked, open, screenshot, test, useBrowser } from "./page.mjs";
+import {
+  DEVICES, eventually, expectCount, expectNoBarriers, expectText, expectValues, importValues, linked, open, press, screenshot, test, useBrowser,
+} from "./page.mjs";
 
 useBrowser();
 
@@ -12,7 +14,6 @@ podAnnotations: { team: storage }
 affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [] } }
 `;
 
-const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 const linkIn = (page) => eventually(async () => /http.*/.exec(await page.getByRole("textbox", { name: "Link" }).inputValue())[0]);
 const missing = (page, path) => page.locator(".missing").filter({ has: page.getByText(path, { exact: true }) });
 

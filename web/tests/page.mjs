@@ -173,6 +173,9 @@ export async function openTab(context, url) {
   return tab;
 }
 
+/** Clicks the button with exactly this name. */
+export const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
+
 /** Opens a tab of the page. */
 export const show = (page, tab) => page.locator(".tabs").getByRole("tab", { name: tab, exact: true }).click();
 
@@ -244,7 +247,7 @@ export async function importValues(page, text, { isNew = true } = {}) {
   // Most tests begin with this, so all steps run in the page. Playwright's `fill` would take minutes for 2,000 lines.
   await page.locator('header [aria-label="Import"]').evaluate(async (opener, [value, answers]) => {
     const buttons = document.getElementsByTagName("button");
-    const press = (name) => [...buttons].find((button) => button.textContent === name)?.click();
+    const click = (name) => [...buttons].find((button) => button.textContent === name)?.click();
     opener.focus();
     opener.click();
     while (document.querySelector("dialog[open]") === null) await new Promise(requestAnimationFrame);
@@ -252,9 +255,9 @@ export async function importValues(page, text, { isNew = true } = {}) {
     field.value = value;
     field.dispatchEvent(new Event("input", { bubbles: true }));
     await new Promise(requestAnimationFrame);
-    press("Use these values");
+    click("Use these values");
     while (document.querySelector("dialog") !== null) await new Promise(requestAnimationFrame);
-    if (answers) press("No, it is new");
+    if (answers) click("No, it is new");
   }, [text, isNew]);
   await checked(page);
 }
@@ -286,7 +289,7 @@ export async function showOtherFiles(page) {
 
 /** Clicks a button and returns the file that it downloads. */
 export async function downloadBy(page, button) {
-  const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: button, exact: true }).click()]);
+  const [download] = await Promise.all([page.waitForEvent("download"), press(page, button)]);
   return download;
 }
 

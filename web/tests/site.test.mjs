@@ -7,7 +7,7 @@ import { it } from "node:test";
 import { at, BOOKKEEPING, CLOUD, exportPage, importChart, pack, paste } from "./charts.mjs";
 import {
   checked, DEVICES, DIST, downloadBy, eventually, expectCount, expectNoBarriers, expectText, expectValue, expectValues, findings, importValues, linked, open,
-  openFindings, RQCHART, searchField, show, showHalf, showOtherFiles, skipWithoutProgram, test, useBrowser,
+  openFindings, press, RQCHART, searchField, show, showHalf, showOtherFiles, skipWithoutProgram, test, useBrowser,
 } from "./page.mjs";
 import { serve } from "./serve.mjs";
 import { temporaryFolder } from "./temporary.mjs";
@@ -25,7 +25,6 @@ useBrowser({
 });
 const options = { skip: skipWithoutProgram, isReady: false, viewport: { width: 1280, height: 720 } };
 const readiness = (page) => findings(page).locator(".readiness");
-const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 
 async function visit(page, url, folder = "cloud") {
   await page.goto(`${url}${folder}/index.html`);
