@@ -77,6 +77,7 @@ async function typeData(amount, options) {
 }
 
 const at = (path) => page.valueAt(page.values.value, path);
+const exposes = (answer) => answer.title.startsWith("Elsewhere");
 
 describe("a new cluster", { skip }, () => {
   const begin = () => {
@@ -179,24 +180,31 @@ describe("a new cluster", { skip }, () => {
     await typeData("");
   });
 
-  it("gets its input back after any two other answers", async () => {
-    for (const question of page.QUESTIONS) {
-      for (const own of question.answers) {
-        await begin();
-        // The password of an answer that exposes the database would stay.
-        await give(page.USERS, page.PASSWORD);
-        await give(question, own);
-        for (const toggle of own.switches ?? []) page.turn(toggle, true);
-        for (const path of page.samples.value) await type(path, path.includes("Ranges") ? "10.0.0.0/8" : "mine");
-        const entered = page.values.value;
-        const others = question.answers.filter((answer) => answer !== own);
-        for (const detour of others.flatMap((one) => others.map((next) => new Set([one, next, own])))) {
-          for (const answer of detour) await give(question, answer);
-          assert.deepEqual(page.values.value, entered, [...detour].map(({ title }) => title).join());
+  async function enter(question, answer, hasPassword) {
+    await begin();
+    if (hasPassword) await give(page.USERS, page.PASSWORD);
+    await give(question, answer);
+    for (const toggle of answer.switches ?? []) page.turn(toggle, true);
+    for (const path of page.samples.value) await type(path, path.includes("Ranges") ? "10.0.0.0/8" : "mine");
+    return page.values.value;
+  }
+
+  for (const hasPassword of [false, true]) {
+    it(`gets its input back after any two other answers, ${hasPassword ? "with" : "without"} a password`, async () => {
+      for (const question of page.QUESTIONS) {
+        for (const own of question.answers) {
+          const others = question.answers.filter((answer) => answer !== own);
+          for (const detour of others.flatMap((one) => others.map((next) => [...new Set([one, next, own])]))) {
+            const entered = await enter(question, own, hasPassword);
+            for (const answer of detour) await give(question, answer);
+            // An answer that exposes the database adds a password, which stays.
+            const added = entered.auth === undefined && detour.some(exposes) ? { auth: { existingSecret: "rqlite-users" } } : {};
+            assert.deepEqual(page.values.value, { ...entered, ...added }, detour.map(({ title }) => title).join());
+          }
         }
       }
-    }
-  });
+    });
+  }
 
   it("renames the input that comes back, and forgets it with other values", async () => {
     await begin();
@@ -329,8 +337,6 @@ describe("a pasted cluster", { skip }, () => {
       const known = new Set(page.findings.value.map(({ message }) => message));
       const problems = [];
       const check = (change) => {
-        // An exposed database without a password has no plan.
-        if (page.errors.value.length > 0 && page.tasks.value.some(({ input }) => input === page.INPUTS.password)) return;
         const unknown = planFrom(old).consequences.filter(({ id }) => id === "unknown-effect");
         const tooSmall = page.findings.value.filter(({ code, message }) => code === "invalid-quantity" && !known.has(message));
         problems.push(...[...unknown, ...tooSmall].map(({ object, path, message }) => `${change}: ${object ?? path}: ${message}`));
@@ -343,7 +349,14 @@ describe("a pasted cluster", { skip }, () => {
           const own = page.givenAnswer(question);
           for (const answer of question.answers.filter((other) => other !== own)) {
             await give(question, answer);
+            // An exposed database without a password has no plan, unless the user accepts that risk.
+            const isExposed = page.QUESTIONS.map(page.givenAnswer).some(exposes);
+            const isOpen = isExposed && page.givenAnswer(page.USERS) !== page.PASSWORD;
+            assert.equal(page.tasks.value.some(({ input }) => input === page.INPUTS.password), isOpen, answer.title);
+            const openTo = at("/auth/openTo");
+            if (isOpen) await type("/auth/openTo", "all");
             check(`disk ${size}, ${question.title} ${answer.title}`);
+            if (isOpen) await type("/auth/openTo", openTo);
             await give(question, own);
           }
         }

@@ -54,8 +54,22 @@ const PROMISES = {
 const keeps = ({ title, about }, result) => (PROMISES[title] ?? PROMISES[about])(result);
 
 const ACCEPTED_RISK = /openTo[^}]*"all"|allowAny|allowPlain/;
-/** These choices may contradict other settings. The engine's error then asks the user, because the page accepts no risk for them. */
-const RISKY = ["Only pods of the same namespace get in, and can change all data.", "Encrypt the backups"];
+/**
+ * The choices that contradict some clusters. The engine's error then asks the user, because the page accepts no risk for them.
+ * Each has the clusters that it contradicts, the settings that the error names, and the value that accepts the risk.
+ */
+const CONFLICTS = {
+  "Only pods of the same namespace get in, and can change all data.": {
+    isIn: isExposed,
+    settings: /^\/(services|ingress|gateway|readers\/service)\//,
+    consent: { path: "/auth/openTo", value: "all" },
+  },
+  "Encrypt the backups": {
+    isIn: (result) => isOn(result, "automatic-s3") || isOn(result, "automatic-gcs"),
+    settings: /^\/backup\/automatic\//,
+    consent: { path: "/backup/scheduled/encryption/allowPlainUploads", value: true },
+  },
+};
 
 async function open(values) {
   openDraft({ release: RELEASE, text: JSON.stringify(values) });
@@ -74,13 +88,20 @@ describe("each example and each pair of features", { skip }, () => {
 
   it("gets no error from an answer or a switch, and each answer does what it says", async () => {
     const wrong = [];
-    for (const { name, values } of allCases()) {
+    const metConflicts = new Set();
+    for (const { name, values, result: before } of allCases()) {
       await open(values);
       const check = (title, changes, holds) => {
-        const result = preview(applied(values, changes));
-        const errors = errorsOf(result);
         if (ACCEPTED_RISK.test(JSON.stringify(changes)) && !ACCEPTED_RISK.test(JSON.stringify(values))) wrong.push(`${name}, ${title}: accepts a risk`);
-        if (errors.length > 0 && result.findings.every(({ severity, code }) => severity !== "error" || code === "open-access") && RISKY.includes(title)) return;
+        let result = preview(applied(values, changes));
+        const conflict = CONFLICTS[title];
+        if (conflict?.isIn(before) && page.valueAt(values, conflict.consent.path) !== conflict.consent.value) {
+          const errors = errorsOf(result);
+          if (errors.length === 0 || !errors.every((error) => conflict.settings.test(error))) wrong.push(`${name}, ${title}: asks about [${errors.join("; ")}]`);
+          metConflicts.add(title);
+          result = preview(applied(values, [...changes, conflict.consent]));
+        }
+        const errors = errorsOf(result);
         if (errors.length > 0 || !holds(result)) wrong.push(`${name}, ${title}: ${errors.join("; ")}`);
       };
       for (const answer of page.QUESTIONS.flatMap(({ answers }) => answers).filter((one) => !one.isGiven(values))) {
@@ -93,6 +114,7 @@ describe("each example and each pair of features", { skip }, () => {
       }
     }
     assert.deepEqual(wrong, []);
+    assert.deepEqual(metConflicts, new Set(Object.keys(CONFLICTS)));
   });
 
   it("has a purpose and real settings for each object", () => {

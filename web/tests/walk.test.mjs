@@ -22,6 +22,12 @@ const switches = (page) => page.locator(".extra > .switch input");
 const passwordCards = (page) => page.locator('[name="question/auth"]');
 const hasPassword = (page) => passwordCards(page).last().isChecked();
 const answerPassword = (page, isWanted) => press(passwordCards(page).nth(Number(isWanted)));
+const exposes = (card) => card.evaluate((input) => input.closest(".answer").textContent.includes("Elsewhere"));
+
+/** Makes the last change of a round. An exposed database needs a password, and the first click on "No" writes that answer. */
+async function decidePassword(page) {
+  await answerPassword(page, (await hasPassword(page)) || (await page.getByText("lets anyone who can reach it").count()) > 0);
+}
 
 const TEXTS = { "#data-amount": ["300", "20", "9000", ""], '[id="set/storage/size"]': ["30Gi", ""], "#release input": ["shop", "db"], "#data-name": ["a.db"] };
 
@@ -50,9 +56,10 @@ const MOVES = [
     const group = page.locator(`[name="${await given.getAttribute("name")}"]`);
     const own = group.nth(await group.evaluateAll((all) => all.findIndex((one) => one.checked)));
     const [all, hadPassword] = [await group.all(), await hasPassword(page)];
-    for (const card of [pick(all), pick(all), own]) await press(card);
+    const detour = [pick(all), pick(all)];
+    for (const card of [...detour, own]) await press(card);
     // The password of an answer that exposes the database stays.
-    if (!hadPassword) await answerPassword(page, false);
+    if (!hadPassword && (await Promise.all(detour.map(exposes))).includes(true)) await answerPassword(page, false);
   },
   async (page, pick) => {
     const toggle = pick(await switches(page).all());
@@ -77,8 +84,6 @@ async function wholeLink(page) {
 
 /** Returns what the page shows, and checks that the values, the link and the command all give the shown manifests. */
 async function review(page, isNew = true) {
-  // An exposed database needs a password, and the first click on "No" writes that answer.
-  await answerPassword(page, (await hasPassword(page)) || (await page.getByText("lets anyone who can reach it").count()) > 0);
   await press(tab(page, "Manifests"));
   await press(tab(page, "All files"));
   const manifests = await page.locator("#file-panel").textContent();
@@ -113,6 +118,7 @@ for (const seed of SEEDS) {
     let reviewed;
     for (let round = 0; round < ROUNDS; round += 1) {
       await walk(CHANGES);
+      await decidePassword(page);
       reviewed = await review(page);
       await walk(MOVES);
       assert.deepEqual(await review(page), reviewed);
@@ -143,6 +149,7 @@ for (const seed of SEEDS) {
     await page.getByLabel("Version of rqlite", { exact: true }).fill("10.2.8");
     await page.locator("#data-amount").fill(isPasted ? "9000" : "300");
     await walk(ANSWERS);
+    await decidePassword(page);
     const reviewed = await review(page, false);
     const plan = JSON.parse(spawnSync(RQCHART, ["plan", fileWith(old), fileWith(reviewed.rendered), "--output", "json"]).stdout);
     await expectText(page.locator(".cluster-bar"), VERDICTS[plan.verdict]);
