@@ -1,5 +1,6 @@
 // What the browser keeps of a draft after its tab is closed, and the drafts that released pages have stored.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { describe } from "node:test";
 import { contentOf, linkTo } from "./clusters.mjs";
 import {
@@ -127,4 +128,44 @@ describe("a draft of a released page", () => {
       await expectCount(page.getByRole("alert"), 0);
     }, { isReady: false });
   }
+});
+
+// Never change this file. That commit's page has stored it for the running release shop, after a link had replaced other values.
+describe("the work of the page of c5669ca", () => {
+  const { thisTab, newTabs, download } = JSON.parse(readFileSync(new URL("released/c5669ca.json", import.meta.url), "utf8"));
+  const text = `${USERS}replicas: 5\n`;
+
+  async function openWork(page, url, storages) {
+    await page.goto(`${url}icon.svg`);
+    await page.evaluate(([session, local]) => {
+      Object.assign(sessionStorage, session);
+      Object.assign(localStorage, local);
+    }, storages);
+    await page.goto(url);
+    await ready(page);
+  }
+
+  test("opens whole in its tab", async (page, { url }) => {
+    await openWork(page, url, [thisTab, newTabs]);
+    await expectText(page.locator(".cluster-bar"), /shop runs already in prod. Safe change from your import \(it adds pods\)/);
+    await show(page, "Quick start");
+    await expectValue(page.locator("#data-amount"), "30");
+    await expectValues(page, text);
+  }, { isReady: false });
+
+  test("opens in a new tab, with its previous values and without its passwords", async (page, { url }) => {
+    await openWork(page, url, [{}, newTabs]);
+    await expectText(page.locator(".to-do"), /Enter what has stayed in another tab: auth\./);
+    await expectValues(page, "# Ours\nauth:\n  users:\n    - { username: app, permissions: [all] }\nreplicas: 5\n");
+    await show(page, "All settings");
+    await page.locator("summary", { hasText: "Examples" }).click();
+    await press(page, "Use Previous values of rqlite in default");
+    await expectValues(page, "# Billing\nreplicas: 7\n");
+  }, { isReady: false });
+
+  test("has a download that names its release", async (page) => {
+    await importValues(page, download, { isNew: false });
+    await expectText(page.locator(".cluster-bar"), /shop runs already in prod/);
+    await expectValues(page, text);
+  });
 });
