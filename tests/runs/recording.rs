@@ -9,8 +9,8 @@ use serde_json::{Value, json};
 
 use crate::server::Server;
 
-/// The key of a revision in its Secret. It is stored unpacked, so that its parts can be shared.
-const REVISION: &str = "revision.json.gz";
+/// The keys of a revision in its Secret, and in its only further part. They are stored unpacked, so that their values can be shared.
+const PACKED: [&str; 2] = ["revision.json.gz", "piece"];
 /// The only key of a mapping that stands for an entry of the table.
 const REFERENCE: &str = "$entry";
 
@@ -61,10 +61,15 @@ pub fn unpack(bytes: &[u8]) -> Value {
     std::io::read_to_string(GzDecoder::new(bytes)).unwrap().parse().unwrap()
 }
 
+fn packed_values(mapping: &mut Value) -> impl Iterator<Item = &mut Value> {
+    let entries = mapping.as_object_mut().into_iter().flatten();
+    entries.filter(|(key, _)| PACKED.contains(&key.as_str())).map(|(_, value)| value)
+}
+
 /// Moves the large parts of a value into a table.
 fn share(mut value: Value, table: &mut Vec<Value>) -> Value {
-    if let Some(revision) = value.get_mut(REVISION) {
-        *revision = unpack(&BASE64_STANDARD.decode(revision.as_str().unwrap()).unwrap());
+    for packed in packed_values(&mut value) {
+        *packed = unpack(&BASE64_STANDARD.decode(packed.as_str().unwrap()).unwrap());
     }
     let value = match value {
         Value::Array(list) => list.into_iter().map(|entry| share(entry, table)).collect(),
@@ -93,8 +98,8 @@ fn expand(value: &Value, table: &Value) -> Value {
         Value::Object(map) => map.iter().map(|(key, entry)| (key.clone(), expand(entry, table))).collect(),
         other => other.clone(),
     };
-    if let Some(revision) = value.get_mut(REVISION) {
-        *revision = BASE64_STANDARD.encode(pack(revision)).into();
+    for unpacked in packed_values(&mut value) {
+        *unpacked = BASE64_STANDARD.encode(pack(unpacked)).into();
     }
     value
 }

@@ -1,6 +1,7 @@
 //! An application with a hook for each event, and the controllers for its Jobs and Deployments.
 
 use rqchart::internal::views::{ObjectExt as _, ObjectView};
+use rqchart_core::internal::topology::checksum;
 use serde_json::{Value, json};
 
 use crate::server::Server;
@@ -63,6 +64,15 @@ pub fn uploads(size: &str) -> String {
         "--object {}",
         json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata, "spec": spec })
     )
+}
+
+/// Returns the flag for a ConfigMap that takes more than half of a Secret when it is compressed.
+pub fn large_object() -> String {
+    // Each text is longer than gzip's window, so only a recording profits from the repetition.
+    let text: String = (0..1000).map(|line: u32| checksum([line.to_string().as_str()])).collect();
+    let data: Value = (0..15).map(|index| (format!("text-{index}"), text.as_str())).collect();
+    let object = json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "large" }, "data": data });
+    format!("--object {object}")
 }
 
 /// Returns the flag for an ordinary Job with the name `seed`.

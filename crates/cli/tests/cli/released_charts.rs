@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 use crate::sample::sample;
 use crate::workdir::Workdir;
 
-const RELEASES: [(&str, &[u8]); 9] = [
+const RELEASES: [(&str, &[u8]); 10] = [
     ("1b64549", include_bytes!("../../released_charts/1b64549.tgz")),
     ("06189c1", include_bytes!("../../released_charts/06189c1.tgz")),
     ("c343ead", include_bytes!("../../released_charts/c343ead.tgz")),
@@ -30,6 +30,7 @@ const RELEASES: [(&str, &[u8]); 9] = [
     ("dab6869", include_bytes!("../../released_charts/dab6869.tgz")),
     ("e726374", include_bytes!("../../released_charts/e726374.tgz")),
     ("3d7f754", include_bytes!("../../released_charts/3d7f754.tgz")),
+    ("c5669ca", include_bytes!("../../released_charts/c5669ca.tgz")),
 ];
 
 /// Returns the path of the values for most branches. Older archives have them in `tests/golden`.
@@ -55,7 +56,12 @@ fn released_charts_render_all_their_examples() {
     for (commit, archive) in RELEASES {
         let workdir = unpack(archive);
         let examples = workdir.files("chart/examples");
-        assert_eq!(examples.len(), if is_since_2432175(commit) { 14 } else { 11 }, "{commit}");
+        let count = match commit {
+            "c5669ca" => 15,
+            _ if is_since_2432175(commit) => 14,
+            _ => 11,
+        };
+        assert_eq!(examples.len(), count, "{commit}");
         let examples = examples.into_keys().map(|name| format!("chart/examples/{name}"));
         for values in sample(examples.chain([most_values(&workdir)])) {
             let run = render_accepting(&workdir, &format!("--chart chart -f {values}"));
@@ -145,13 +151,15 @@ fn outdated_scripts_get_a_warning_whose_recipe_ends_it() {
     for (commit, archive) in sample(RELEASES) {
         let workdir = unpack(archive);
         let lint = workdir.run("rqchart lint --strict --chart chart");
+        if embedded_file("scripts/start.sh") == Some(&workdir.read("chart/scripts/start.sh")) {
+            assert_eq!((commit, lint.code), (RELEASES[RELEASES.len() - 1].0, 0), "{lint}");
+            continue;
+        }
         let has_warning = ["start.sh", "rule: outdated-scripts"].map(|text| lint.to_string().contains(text));
         assert_eq!((lint.code, has_warning), (1, [true; 2]), "{commit}: {lint}");
         workdir.run("rqchart template --strict --chart chart").success();
         let create = workdir.run("rqchart create new --extend --from chart");
-        // If a copy has the same templates and scripts as the built-in chart, that one is named.
-        let origin = if commit == RELEASES[RELEASES.len() - 1].0 { "the chart of" } else { commit };
-        assert!(create.success().contains(origin) && !create.success().contains("edited"), "{create}");
+        assert!(create.success().contains(commit) && !create.success().contains("edited"), "{create}");
         assert_eq!(workdir.listing("new"), "Chart.yaml\n");
         workdir.run("rqchart lint --strict --chart new").success();
         assert_eq!(workdir.run("rqchart template --chart new").success(), workdir.run("rqchart template").success());

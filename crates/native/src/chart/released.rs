@@ -65,6 +65,23 @@ const SCRIPTS: &[(&str, &str, &str)] = &[
     ("3d7f754", "backup.sh", "28ea9555bc7778bbcb44475d6d6f28eb7f179ceac9a7502338baf55fd77084e0"),
     ("3d7f754", "rotate.sh", "c50bcbe19b4ee9b9087cd7f83aed5d63dc50a70a6db4e61ff9191585c23c80de"),
     ("3d7f754", "upload.sh", "1c1904cff7fe18ac32f3b158d13ef3b8677ba661df29c7326b41044b0e4a612e"),
+    ("c5669ca", "alive.sh", "b04c3f870c7b314db5ea9780cb0d340a325bbe2c2be733fcb0a84cbe5ca99f2b"),
+    ("c5669ca", "backup.sh", "e5e37e02c1666dc1ce6b0f4b447dd97b88a9dfe073bc7630973797a1218e93e3"),
+    ("c5669ca", "catch-up.sh", "56a7bfabd328e2ca131fa25012e644dd6c0564dcd66b5d9a2f021597f84adb38"),
+    ("c5669ca", "env.sh", "5f9df7fa2028fe1418903bc13a38fa51228c8896da16d8ad90dd5d2d30c2bc38"),
+    ("c5669ca", "hold-uploads.sh", "4a6f0af76f70b6a3bc13b34052bab3470a79603af1cec1044962ebdb4f5babe9"),
+    ("c5669ca", "init.sh", "4f4ee1af97e1241c019cb79d07086e05654a2fc44a89389f9007cae165a7b2eb"),
+    ("c5669ca", "linger.sh", "aa302c72d67fa95a7cae00c54a2cacec6d34e9635a439b7ea6204c2e699d08ac"),
+    ("c5669ca", "old-upload.sh", "651587b32be44969d264e40a78bb684af4285100d7d2d92df52cc7bbac83e226"),
+    ("c5669ca", "owner.sh", "b3762f4bd17547ee0f8443e793c415d0afd78095b899d49107649d1daae8f973"),
+    ("c5669ca", "ready.sh", "fc8bd6a4d8b75f68b3df622f5534f158b4972b4823b20b0d4ed819a70ed335c3"),
+    ("c5669ca", "resume-uploads.sh", "810397d3b427fb0ee524d46093cc45152c39799bdff73044b54a03880830f617"),
+    ("c5669ca", "rotate.sh", "8ed41e1ffc83f3920517067d735b02b13811db6e25e039d0f2db32aadc248c62"),
+    ("c5669ca", "snapshots.sh", "2470743d050354476d0202e7237420ac5277d6f9f85eb1ed838cb4f43eec45f0"),
+    ("c5669ca", "space.sh", "eec7656da2166f27ee3532c86fb0f33ba3394ebddd1cff07d753b650c8dfcf3a"),
+    ("c5669ca", "start.sh", "bec8cfa299ab04aa01b36f02c2a7d901cce0273e034403664029b33fd25d5ec1"),
+    ("c5669ca", "upload.sh", "9b28eb62136f5f6b48ce4a71d5c2083ed805dbebaf9c322cedc542b7365ec66c"),
+    ("c5669ca", "users.sh", "545141bf47f29f8859abe3d628cd079c4545ad4756dda6600ed4ab28e95768d6"),
 ];
 
 /// Returns the names and checksums of all scripts of each released version, the oldest first.

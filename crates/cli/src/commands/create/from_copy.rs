@@ -4,7 +4,6 @@
 
 use std::collections::BTreeSet;
 
-use rqchart::internal::chart::ChartExt as _;
 use rqchart::internal::input;
 use rqchart::internal::{chart::archive, yaml_document};
 use rqchart::{Chart, values};
@@ -15,7 +14,8 @@ use super::merge;
 use crate::failure::Failure;
 
 /// The charts of the released commits that have changed the chart, the newest first. CONTRIBUTING.md says how to add one.
-const RELEASED: [(&str, &[u8]); 9] = [
+const RELEASED: [(&str, &[u8]); 10] = [
+    ("c5669ca", include_bytes!("../../../released_charts/c5669ca.tgz")),
     ("3d7f754", include_bytes!("../../../released_charts/3d7f754.tgz")),
     ("e726374", include_bytes!("../../../released_charts/e726374.tgz")),
     ("dab6869", include_bytes!("../../../released_charts/dab6869.tgz")),
