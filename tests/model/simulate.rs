@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use rqchart_core::internal::simulate::SimulatorExt as _;
 use rqchart_core::internal::simulate::{
     Action, Behaviour, EmptyDisks, Ends, Founding, Readiness, Scenario, ScenarioStep, Simulator, Trace, Verdict,
     builtin, check, permanent_faults, read,

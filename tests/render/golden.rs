@@ -9,7 +9,6 @@ use std::{fs, thread};
 
 use rqchart::internal::chart;
 use rqchart::internal::objects;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::Parts;
 use rqchart::{Chart, Rendered};
 use rqchart_core::release::{KubeVersion, Release};

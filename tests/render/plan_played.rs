@@ -6,7 +6,6 @@ use proptest::prelude::*;
 use rqchart::Rendered;
 use rqchart::internal::objects;
 use rqchart::plan::plan;
-use rqchart_core::internal::simulate::SimulatorExt as _;
 use rqchart_core::internal::simulate::{Action, Behaviour, Ends, Scenario, ScenarioStep, Simulator, Trace};
 use rqchart_core::plan::{ConsequenceKind, Plan, Sources};
 use rqchart_tests::sample::sample_size;

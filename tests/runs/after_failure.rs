@@ -1,7 +1,6 @@
 //! What the next command does after the application has failed. `sequences` checks the general rules.
 
 use rqchart::internal::plan;
-use rqchart_live::internal::{ClusterExt as _, ReleaseExt as _};
 use rqchart_tests::sample::sample;
 use serde_json::{Value, json};
 

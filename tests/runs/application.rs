@@ -4,7 +4,6 @@ use std::sync::{Arc, Mutex};
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use rqchart_live::ProblemKind;
-use rqchart_live::internal::ClusterExt as _;
 use rqchart_tests::sample::sample;
 use serde_json::{Value, json};
 

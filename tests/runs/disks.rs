@@ -1,6 +1,5 @@
 //! A disk is deleted only if other pods are known to have its rows, and to be intact. Damage doesn't block a restore.
 
-use rqchart_live::internal::ReleaseExt as _;
 use rqchart_live::{Release, Source};
 use serde_json::json;
 

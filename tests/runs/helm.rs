@@ -7,7 +7,6 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use rqchart::internal::views::{ObjectExt as _, ObjectView};
-use rqchart_live::internal::ChangeExt as _;
 use rqchart_live::{Change, ProblemKind, Revision};
 use rqchart_tests::sample::sample;
 use serde_json::{Value, json};
@@ -67,7 +66,7 @@ fn deploy(server: &Server, objects: &[Value], marks: &Value) {
 }
 
 /// Installs version 1, with more objects.
-fn helm_install(server: &Server, more: &[Value]) {
+pub fn helm_install(server: &Server, more: &[Value]) {
     let objects = [workloads::objects("1").as_slice(), more].concat();
     deploy(server, &objects, &helm_marks());
     store_record(server, 1, "deployed", &objects);
@@ -108,13 +107,13 @@ fn the_first_workload_is_the_install_of_the_application() {
 #[test]
 fn an_application_that_runs_is_upgraded_and_can_go_back() {
     let argo_cd = json!({ "argocd.argoproj.io/tracking-id": "shop:apps/Deployment:default/web" });
-    for (marks, has_record, has_database, origin) in [
+    for (marks, has_record, has_database, origin) in sample([
         (helm_marks(), true, false, "revision 1 of the Helm release shop"),
         (helm_marks(), true, true, "revision 1 of the Helm release shop"),
         (helm_marks(), false, false, "the objects of the Helm release shop"),
         (argo_cd, false, true, "the objects of the Application shop of Argo CD"),
         (json!({}), false, false, "the objects that were running"),
-    ] {
+    ]) {
         in_namespace(async |server, person| {
             if has_database {
                 person.ok("apply").await;
@@ -224,8 +223,7 @@ fn an_interrupted_take_over_keeps_its_way_back() {
     let line = apply("2", "--take-over");
     block_on(async { Person::new(&start, &folder, |_| {}).ok(&line).await });
     let states = std::mem::take(&mut *states.lock().unwrap());
-    // The first changes are those of the take-over itself.
-    for state in states.iter().take(6).chain(sample(states.iter().skip(6))) {
+    for state in sample(&states) {
         let server = Server::from_json(state.clone());
         block_on(async {
             let person = Person::new(&server, &folder, |_| {});

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use rqchart_core::internal::plan::direct_text;
 use rqchart_live::RevisionStatus::{Reverted, Succeeded};
-use rqchart_live::internal::ClusterExt as _;
 use rqchart_tests::sample::sample;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};

@@ -5,7 +5,6 @@ use std::ops::ControlFlow::Break;
 
 use rqchart::values::Layer;
 use rqchart::{Chart, Renderer, Target};
-use rqchart_live::internal::ClusterExt as _;
 use rqchart_live::{Desired, Proposal};
 use serde_json::json;
 

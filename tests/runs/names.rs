@@ -8,7 +8,6 @@ use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
 use rqchart::internal::connect;
 use rqchart::internal::connect::backup_test;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::plan::{Plan, Sources, plan};
 use rqchart::values::Layer;
 use rqchart::{Manifest, Renderer, Target};

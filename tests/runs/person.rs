@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use rqchart::values::Layer;
 use rqchart::{Application, Renderer, Target};
-use rqchart_live::internal::{ApplyOptionsExt as _, ClusterExt as _, FirstCopy};
+use rqchart_live::internal::FirstCopy;
 use rqchart_live::{ApplyOptions, Change, Cluster, Desired, Options, Problem, Progress, Proposal, Release, Source};
 use rqchart_tests::proxy::MockCluster;
 use tempfile::TempDir;

@@ -4,7 +4,6 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use rqchart::values::Layer;
 use rqchart::{Renderer, Target};
 use rqchart_live::Desired;
-use rqchart_live::internal::ClusterExt as _;
 use serde_json::json;
 
 use crate::person::{desired, in_namespace};

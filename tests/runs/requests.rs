@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::time::Duration;
 
-use rqchart_live::internal::ReleaseExt as _;
 use rqchart_tests::proxy::DATABASE_FILE;
 use rqchart_tests::sample::sample;
 use serde_json::json;

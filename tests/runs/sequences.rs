@@ -7,7 +7,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
 use rqchart_live::RevisionStatus::Succeeded;
-use rqchart_live::internal::ClusterExt as _;
 use rqchart_tests::sample::sample_size;
 use rqchart_tests::simulated::acts::Random;
 use serde_json::json;

@@ -16,7 +16,6 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 use jiff::SignedDuration;
 use rqchart_core::internal::diagnostic::printable;
-use rqchart_live::internal::ClusterExt as _;
 use rqchart_live::{Cluster, Login, Options, Progress, Release, Source};
 
 use crate::failure::Failure;

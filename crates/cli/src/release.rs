@@ -10,7 +10,6 @@ use std::path::Path;
 pub(crate) use rqchart::Operation;
 use rqchart::internal::chart::{ChartReference, NamedChart};
 use rqchart::internal::import;
-use rqchart::internal::input::InputExt as _;
 use rqchart::internal::uploads::Upload;
 use rqchart::values::{Layer, Merged};
 use rqchart::{Chart, Input, Rendered, Renderer, Target};

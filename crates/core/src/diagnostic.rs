@@ -23,8 +23,6 @@ pub use findings::Findings;
 /// The items for rqchart's own crates.
 pub(crate) mod internal {
     pub use super::code::{Example, Input};
-    pub use super::codes::CodeExt;
-    pub use super::finding::FindingExt;
     pub use super::findings::MAX_FINDINGS;
     pub use super::notes::Blocker;
     pub use super::pointer::{dotted, is_within, pointer, pointer_keys};

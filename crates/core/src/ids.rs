@@ -2,7 +2,6 @@
 //!
 //! Texts name a page of the manual as `docs/PAGE.md`. [`crate::manual::with_links`] turns that into a link.
 
-use crate::diagnostic::CodeExt as _;
 use crate::diagnostic::{Code, Example};
 use crate::plan::ConsequenceKind;
 use crate::rules;

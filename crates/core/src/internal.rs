@@ -16,10 +16,12 @@ pub use crate::plan::order::application::{ApplicationSteps, PlannedHook, Planned
 pub use crate::plan::order::handover::Handover;
 pub use crate::plan::shell::planned_sets::PlannedSet;
 pub use crate::plan::shell::script::script_for_sets;
-pub use crate::plan::stored::{Storable, StoredAction, StoredRef};
+pub use crate::plan::stored::{StoredAction, StoredRef};
 pub use crate::schedule::{DAY, longest_gap};
 pub use crate::schema::chart_key::{CHART_KEY, remove_chart_key, with_chart_key};
 pub use crate::schema::custom::{CUSTOM, CustomSchema, complete as add_schema_defaults};
+pub use crate::storable::Storable;
+pub use crate::stored_as;
 pub use crate::topology::access::{
     POD_USERS, helper_mount, is_harmful_without_password, names_harmful_permission, password_key,
 };

@@ -56,6 +56,7 @@ pub mod settings;
 pub mod simulate;
 #[expect(missing_docs, reason = "it is internal")]
 mod sql;
+mod storable;
 pub mod summary;
 pub mod topology;
 mod url;

@@ -32,17 +32,12 @@ pub(crate) mod internal {
     pub use super::judge::sqlite::MISSING_EXTENSION;
     pub use super::judge::versions::LAST_OF_9;
     pub use super::model::change::Hazard;
-    pub use super::model::change::{FieldChangeExt, ObjectChangeExt};
     pub use super::model::chart_change::BUILT_IN_CHART;
     pub use super::model::concern::{Concern, Context, GitOps, Remedy};
     pub use super::model::identity::HasKind;
     pub use super::model::state::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
-    pub use super::order::added_restarts::AddRestarts;
-    pub use super::order::application::{LeaveOut, WaitForWorkloads};
-    pub use super::order::dropped_chart::SetChart;
-    pub use super::order::late_deletions::AddRollout;
     pub use super::planner::plan;
-    pub use super::shell::{KubeContext, StepExt, quoted, script, script_for};
+    pub use super::shell::{KubeContext, quoted, script, script_for};
     pub use super::text::{consequences as consequences_for_reading, direct as direct_text, markdown, plain};
 }
 pub(crate) use internal::*;

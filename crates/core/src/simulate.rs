@@ -66,6 +66,5 @@ pub(crate) mod internal {
     pub use super::scenario::PARTS;
     pub use super::score::{Score, Until};
     pub use super::settings::MAX_PODS;
-    pub use super::simulator::SimulatorExt;
     pub use super::trace::seconds;
 }

@@ -16,7 +16,6 @@ mod budget;
 mod cdc;
 mod certificates;
 mod container;
-mod details;
 mod exporter;
 mod extensions;
 pub(crate) mod generated;
@@ -28,6 +27,7 @@ mod metadata;
 mod monitoring;
 mod names;
 mod objects;
+mod original_values;
 mod otlp;
 mod paths;
 pub(crate) mod placeholder;
@@ -62,11 +62,11 @@ pub(crate) mod internal {
     pub use super::cdc::Cdc;
     pub use super::certificates::Certificate;
     pub use super::container::{Mount, PodVolume, VolumeMount};
-    pub use super::details::{Settings, TopologyDetails};
     pub use super::exporter::{Exporter, SideCar};
     pub use super::metadata::{Metadata, checksum};
     pub use super::monitoring::{Alerts, Dashboard, Monitoring, PodMonitor};
     pub use super::names::Component;
+    pub use super::original_values::Settings;
     pub use super::paths::{lies_in, path_segments};
     pub use super::pod::{Conduct, Pod, Security, Surroundings};
     pub use super::policy::NetworkPolicy;
@@ -83,9 +83,12 @@ pub(crate) mod internal {
 }
 pub(crate) use internal::*;
 
+use serde_json::Value;
+
 use crate::capacity::Capacity;
-use crate::release::Release;
-use crate::settings::{self, Duration, Values};
+use crate::release::{ApiVersions, KubeVersion, Release};
+use crate::rqlited::Version;
+use crate::settings::{self, Duration, Patch, Recovery, Values};
 
 use shared::SharedParts;
 
@@ -93,6 +96,7 @@ use shared::SharedParts;
 ///
 /// Only [`Topology::from_values`] creates one, so its values are always valid.
 #[derive(Debug, Clone, PartialEq)]
+#[non_exhaustive]
 pub struct Topology {
     /// The chart's name.
     pub chart: String,
@@ -106,7 +110,75 @@ pub struct Topology {
     pub cluster: Cluster,
     /// Whether no pods run. Everything else describes the cluster as it is when they run again.
     pub paused: bool,
-    details: TopologyDetails,
+    /// The Kubernetes version that the manifests are for.
+    #[doc(hidden)]
+    pub kube_version: KubeVersion,
+    /// The API versions that the Kubernetes cluster offers. Empty: assume that all are available.
+    #[doc(hidden)]
+    pub api_versions: ApiVersions,
+    /// The labels and annotations that objects share.
+    #[doc(hidden)]
+    pub metadata: Metadata,
+    /// The StatefulSet with the voters.
+    #[doc(hidden)]
+    pub voters: PodSet,
+    /// The reader pool, if there is one.
+    #[doc(hidden)]
+    pub readers: Option<PodSet>,
+    /// The autoscaler of the reader pool, if there is one.
+    #[doc(hidden)]
+    pub autoscaler: Option<Autoscaler>,
+    /// Whether a Deployment removes members whose pods a scale-in deleted.
+    #[doc(hidden)]
+    pub prune: bool,
+    /// The requested recovery after a majority of the voters' disks was lost.
+    #[doc(hidden)]
+    pub recovery: Option<Recovery>,
+    /// How long a member may be unreachable before the leader removes it, in milliseconds; `None` means forever.
+    #[doc(hidden)]
+    pub grace_millis: Option<u64>,
+    /// The same time for non-voters, in milliseconds; `None` means `grace_millis`.
+    #[doc(hidden)]
+    pub reader_grace_millis: Option<u64>,
+    /// The version of rqlite according to the image's tag; `None` if the tag isn't a version.
+    #[doc(hidden)]
+    pub rqlite_version: Option<Version>,
+    /// Users, passwords and TLS.
+    #[doc(hidden)]
+    pub access: Access,
+    /// Backups, and the backup that a new cluster restores.
+    #[doc(hidden)]
+    pub backup: Backup,
+    /// The configuration of change data capture, if it is enabled.
+    #[doc(hidden)]
+    pub cdc: Option<Cdc>,
+    /// The objects for monitoring the cluster.
+    #[doc(hidden)]
+    pub monitoring: Monitoring,
+    /// The Services.
+    #[doc(hidden)]
+    pub services: Services,
+    /// The Ingress, if it has hosts.
+    #[doc(hidden)]
+    pub ingress: Option<Ingress>,
+    /// The routes of the Gateway API.
+    #[doc(hidden)]
+    pub gateway: Gateway,
+    /// Settings of routes that are not rendered, each with the setting that would render the route. Both are JSON pointers.
+    #[doc(hidden)]
+    pub unused_routes: Vec<(&'static str, &'static str)>,
+    /// The NetworkPolicy, if it is enabled.
+    #[doc(hidden)]
+    pub network_policy: Option<NetworkPolicy>,
+    /// The objects of `extraObjects`, as they are rendered.
+    #[doc(hidden)]
+    pub extra_objects: Vec<Value>,
+    /// The patches to the rendered objects.
+    #[doc(hidden)]
+    pub patches: Vec<Patch>,
+    /// Some values as they were set, for the rules.
+    #[doc(hidden)]
+    pub settings: Settings,
 }
 
 impl Topology {
@@ -155,7 +227,7 @@ impl Topology {
         let readers = PodSet::readers(&values, parts);
         backup.scheduled = backup_job::resolve(&values, release, &names, &voters);
         let capacity = || Capacity::of_parts([&voters].into_iter().chain(&readers), &backup);
-        let details = TopologyDetails {
+        Self {
             kube_version: release.kube_version,
             api_versions: release.api_versions.clone(),
             autoscaler: values.readers.autoscaling.as_ref().map(|settings| Autoscaler::resolve(settings, &names)),
@@ -197,15 +269,12 @@ impl Topology {
             access,
             backup,
             cdc,
-        };
-        Self {
             chart: release.chart.name.clone(),
             release: release.name.to_string(),
             namespace: release.namespace.to_string(),
             names,
             cluster,
             paused: values.paused,
-            details,
         }
     }
 
@@ -213,13 +282,42 @@ impl Topology {
     pub fn members(&self) -> impl Iterator<Item = &Member> {
         self.sets().flat_map(|set| &set.members)
     }
-}
 
-impl std::ops::Deref for Topology {
-    type Target = TopologyDetails;
+    /// Returns the setting of an upload that leaves the database's volume unencrypted, although scheduled backups are encrypted.
+    pub(crate) fn plain_upload(&self) -> Option<&'static str> {
+        let (setting, place) = self.backup.uploads.first()?;
+        let stays = matches!(place, Place::File(file) if lies_in(file.dir.as_str(), self.voters.pod.data_path));
+        (self.settings.backup.scheduled.encryption.is_some() && !stays).then_some(*setting)
+    }
 
-    fn deref(&self) -> &TopologyDetails {
-        &self.details
+    /// Returns the pod sets: the voters', then the reader pool if there is one.
+    #[doc(hidden)]
+    pub fn sets(&self) -> impl Iterator<Item = &PodSet> {
+        std::iter::once(&self.voters).chain(&self.readers)
+    }
+
+    /// Whether the manifests contain raw Kubernetes objects from values, which rqchart's schema doesn't check.
+    #[doc(hidden)]
+    pub fn has_foreign_parts(&self) -> bool {
+        !(self.extra_objects.is_empty() && self.patches.is_empty())
+            || self.autoscaler.as_ref().is_some_and(|autoscaler| autoscaler.is_foreign)
+            || self.sets().any(|set| !set.storage.extra_claims.is_empty() || set.pod.has_foreign_parts())
+    }
+
+    /// Returns the sources of the chart's volumes that refer to objects outside the release, such as a `ConfigMap` with an
+    /// extension. Volumes for users and certificates are missing here: see [`Access::existing_secrets`].
+    #[doc(hidden)]
+    pub fn foreign_sources(&self) -> Vec<&Value> {
+        let names = &self.names;
+        let rendered = [&names.scripts, &names.metrics, &names.cdc, &names.backup];
+        let is_rendered = |mount: &Mount| {
+            let name = mount.source.pointer("/configMap/name").and_then(Value::as_str);
+            name.is_some_and(|name| rendered.iter().any(|rendered| *rendered == name) && !mount.is_extension())
+        };
+        let of_job = self.backup.scheduled.iter().flat_map(|job| &job.uploader).flat_map(|uploader| &uploader.secret);
+        let mounts = self.voters.pod.mounts.iter().chain(of_job);
+        let foreign = mounts.filter(|mount| !is_rendered(mount) && !self.access.mounts.contains(mount));
+        foreign.map(|mount| &mount.source).collect()
     }
 }
 

@@ -9,7 +9,6 @@ use rqchart_core::diagnostic::Finding;
 use rqchart_yaml::writer;
 
 use crate::findings::{has_error, limited, locate, sort_by_location};
-use crate::objects::ManifestExt as _;
 use crate::{Document, Error, Input, Manifest, Operation, Rendered, Target, document, objects};
 
 /// The folder in [`Document::template`] for these manifests.
@@ -58,24 +57,23 @@ impl Application {
     pub fn is_empty(&self) -> bool {
         self.files.is_empty()
     }
-}
 
-/// The methods of [`Application`] for rqchart's own crates.
-#[easy_ext::ext(ApplicationExt)]
-pub impl Application {
     /// Returns whether a text is meant as manifests, and not as values.
-    fn accepts(text: &str) -> bool {
+    #[doc(hidden)]
+    pub fn accepts(text: &str) -> bool {
         // Most texts are values, and shouldn't be parsed twice.
         text.contains("apiVersion") && objects::documents::has_key(&read::without_pull_notes(text), &["apiVersion"])
     }
 
     /// Returns an object as a release has it, if it comes as a manifest.
-    fn for_release(object: &Manifest, target: &Target) -> Manifest {
+    #[doc(hidden)]
+    pub fn for_release(object: &Manifest, target: &Target) -> Manifest {
         read::for_release(object, target)
     }
 
     /// Takes those objects of a release that have come as manifests.
-    fn from_release(name: &str, objects: &[Manifest]) -> Self {
+    #[doc(hidden)]
+    pub fn from_release(name: &str, objects: &[Manifest]) -> Self {
         let objects = objects.iter().filter(|object| object.is_prerendered());
         let text: String = objects.map(|it| format!("---\n{}", writer::document(&it.object))).collect();
         if text.is_empty() { Self::default() } else { Self::new(name, &text) }

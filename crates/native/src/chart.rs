@@ -25,7 +25,6 @@ use serde::Deserialize;
 use crate::encoding::without_mark;
 use crate::{Error, values};
 
-pub use custom::ChartSchemaExt;
 pub use defaults::{ChangedDefault, ChartDefaults};
 pub use oci::OciReference;
 pub(crate) use paths::FILES;
@@ -389,53 +388,57 @@ impl Chart {
     pub fn scripts(&self) -> impl Iterator<Item = (&str, &str)> {
         self.all_files().filter_map(|(path, text)| Some((path.strip_prefix("scripts/")?, text)))
     }
-}
 
-/// The methods of [`Chart`] for rqchart's own crates.
-#[easy_ext::ext(ChartExt)]
-pub impl Chart {
     /// Returns the values that the chart itself sets in its `values.yaml`.
     ///
     /// `None` if this file is that of the built-in chart, which only documents the defaults.
-    fn own_values(&self) -> Option<&str> {
+    #[doc(hidden)]
+    pub fn own_values(&self) -> Option<&str> {
         let text = self.files.get("values.yaml")?;
         (Some(&**text) != embedded_file("values.yaml")).then_some(text)
     }
 
     /// Returns the `description` in its `Chart.yaml`, or empty text.
-    fn description(&self) -> String {
+    #[doc(hidden)]
+    pub fn description(&self) -> String {
         let fields = values::file("", self.file("Chart.yaml").unwrap_or_default().as_bytes());
         fields.values()["description"].as_str().unwrap_or_default().trim().to_owned()
     }
 
     /// Returns the files and folders that were left out, each with the reason.
-    fn unused(&self) -> impl Iterator<Item = (&str, Unused)> {
+    #[doc(hidden)]
+    pub fn unused(&self) -> impl Iterator<Item = (&str, Unused)> {
         self.unused.iter().map(|(path, reason)| (&**path, *reason))
     }
 
     /// Replaces that list.
-    #[allow(clippy::return_self_not_must_use, reason = "easy-ext would copy `must_use` to the impl")]
-    fn with_unused(self, unused: impl IntoIterator<Item = (String, Unused)>) -> Self {
+    #[must_use]
+    #[doc(hidden)]
+    pub fn with_unused(self, unused: impl IntoIterator<Item = (String, Unused)>) -> Self {
         Self { unused: unused.into_iter().collect(), ..self }
     }
 
     /// Whether one of its own templates, or its notes, has a text such as `kubernetes.apis`.
-    fn templates_contain(&self, text: &str) -> bool {
+    #[doc(hidden)]
+    pub fn templates_contain(&self, text: &str) -> bool {
         self.own_templates().chain(self.notes()).any(|(_, template)| template.contains(text))
     }
 
     /// Whether its templates may read `kubernetes.apis`, also through a variable.
-    fn reads_apis(&self) -> bool {
+    #[doc(hidden)]
+    pub fn reads_apis(&self) -> bool {
         [".apis", r#"["apis"]"#, "['apis']"].into_iter().any(|field| self.templates_contain(field))
     }
 
     /// Whether a file with this path is only documentation, so that rendering doesn't read it.
-    fn is_documentation(path: &str) -> bool {
+    #[doc(hidden)]
+    pub fn is_documentation(path: &str) -> bool {
         Role::of(path) == Role::Documentation
     }
 
     /// Returns what a plan says about the change to this chart. `None` if it renders as the old one does.
-    fn change_from(&self, old: Option<&Self>) -> Option<ChartChange> {
+    #[doc(hidden)]
+    pub fn change_from(&self, old: Option<&Self>) -> Option<ChartChange> {
         let label = |chart: &Self| match &chart.info {
             _ if chart.is_built_in => BUILT_IN_CHART.to_owned(),
             ChartInfo { name, version, .. } => format!("{name} {version}"),

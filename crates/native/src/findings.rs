@@ -2,7 +2,6 @@
 
 mod quotes;
 
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::diagnostic::{Code, Finding, MAX_FINDINGS};
 use rqchart_core::internal::schema::Reference;
 

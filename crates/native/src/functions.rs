@@ -26,7 +26,6 @@ use serde_json::Value;
 
 use crate::chart::{NamedChart, reference};
 use crate::findings::{has_error, is_readable};
-use crate::input::InputExt as _;
 use crate::values::{self, Layer};
 use crate::{Document, Error, Input, Operation, Renderer, Target};
 use object::{Envelope, ObjectText};

@@ -9,7 +9,6 @@ use rqchart_core::internal::simulate::{self, Scenario, Simulator};
 use rqchart_core::release::{ChartInfo, Release};
 use serde_json::Value;
 
-use crate::chart::ChartExt as _;
 use crate::chart::reference;
 use crate::findings::{hide_secrets, limited, locate_all, mark_free_text, show_names, sort_by_location};
 use crate::target::Target;
@@ -77,13 +76,10 @@ impl Input<'_> {
             None => error,
         }
     }
-}
 
-/// The methods of [`Input`] for rqchart's own crates.
-#[easy_ext::ext(InputExt)]
-pub impl Input<'_> {
     /// Returns the result for values whose chart can't be loaded: that error at its line, and the mistakes in the text.
-    fn without_chart(&self, error: &Finding) -> Rendered {
+    #[doc(hidden)]
+    pub fn without_chart(&self, error: &Finding) -> Rendered {
         let chart = self.renderer.chart().info();
         run(self.values, self.target.check(chart), chart, |_, _| Ok(Rendered::failed(vec![error.clone()])))
             .expect("only the operation can fail")

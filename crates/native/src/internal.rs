@@ -2,7 +2,7 @@
 //!
 //! A module with the name of one of the crate's modules has all its items, also the public ones.
 
-pub use crate::application::{APPLICATION_FOLDER, ApplicationExt};
+pub use crate::application::APPLICATION_FOLDER;
 pub use crate::connect::other_address::OtherAddress;
 pub use crate::diff::lines::{Change as LineChange, changes as changed_lines};
 pub use crate::encoding::{InvalidText, decode, decode_lossy, without_mark};
@@ -16,7 +16,7 @@ pub use crate::releases::pruning::pruning_notes;
 pub use crate::render::check::finished::reported_rules;
 pub use crate::render::check::policies::has_port;
 pub use crate::render::check::selectors::selected_databases;
-pub use crate::render::{CHART_FILE, RendererExt, TemplateJob, bundle, check, context};
+pub use crate::render::{CHART_FILE, TemplateJob, bundle, check, context};
 pub use crate::uploads::job_with_same_names;
 pub use crate::uploads::objects::{BucketObject, Uploader, restored_object, upload_config_maps, uploaders};
 pub use crate::values::comments::{KeyComments, key_comments};

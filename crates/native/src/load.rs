@@ -9,7 +9,6 @@ pub(crate) mod named;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::chart::ChartExt as _;
 use crate::chart::{MAX_FILES, Role, Unused, archive};
 use crate::{Chart, Error};
 use helmignore::HelmIgnore;

@@ -191,63 +191,70 @@ impl Manifest {
     pub(crate) fn api_group(&self) -> &str {
         self.object["apiVersion"].as_str().and_then(|version| version.split_once('/')).map_or("", |(group, _)| group)
     }
-}
 
-/// The methods of [`Manifest`] for rqchart's own crates.
-#[easy_ext::ext(ManifestExt)]
-pub impl Manifest {
     /// Returns whether it is an entry of `extraObjects`.
-    fn is_extra(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_extra(&self) -> bool {
         self.path.starts_with("/extraObjects/")
     }
 
     /// Returns the release that has got it as a part of an [`Application`](crate::Application).
-    fn application_of(&self) -> Option<&str> {
+    #[doc(hidden)]
+    pub fn application_of(&self) -> Option<&str> {
         self.label(APPLICATION_LABEL)
     }
 
     /// Returns the release whose application it belongs to, or else the release in its own label.
-    fn owning_release(&self) -> Option<&str> {
+    #[doc(hidden)]
+    pub fn owning_release(&self) -> Option<&str> {
         self.application_of().or(self.release())
     }
 
     /// Returns whether it is a part of an [`Application`](crate::Application), which another tool has rendered.
-    fn is_prerendered(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_prerendered(&self) -> bool {
         self.application_of().is_some()
     }
 
     /// Returns whether it is a StatefulSet that has no pods because of the setting `paused`.
-    fn is_paused(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_paused(&self) -> bool {
         self.annotation(PAUSED) == Some("true") && self.as_set().replicas() == 0
     }
 
     /// Returns whether it is the Job that binds the PVC of scheduled backups.
-    fn is_binder(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_binder(&self) -> bool {
         self.is_kind("Job") && self.label(BINDER_LABEL).is_some()
     }
 
     /// Returns whether its label says that rqchart has rendered it. Helm overwrites that label.
-    fn is_from_chart(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_from_chart(&self) -> bool {
         self.label("app.kubernetes.io/managed-by") == Some("rqchart")
     }
 
     /// Returns whether it has the name label that this chart and the official one set by default.
-    fn has_rqlite_label(&self) -> bool {
+    #[doc(hidden)]
+    pub fn has_rqlite_label(&self) -> bool {
         self.label("app.kubernetes.io/name") == Some("rqlite")
     }
 
     /// Returns whether a change is about it.
-    fn is_changed_by(&self, change: &ObjectChange) -> bool {
+    #[doc(hidden)]
+    pub fn is_changed_by(&self, change: &ObjectChange) -> bool {
         self.has_identity(change.group_kind(), change.namespace.as_deref(), &change.name)
     }
 
     /// Returns whether a reference names it. A missing namespace is that of the release.
-    fn is_named_by(&self, reference: &ObjectRef) -> bool {
+    #[doc(hidden)]
+    pub fn is_named_by(&self, reference: &ObjectRef) -> bool {
         self.has_identity(reference.group_kind(), reference.namespace.as_deref(), &reference.name)
     }
 
     /// Returns whether its kind needs a CustomResourceDefinition.
-    fn is_custom_resource(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_custom_resource(&self) -> bool {
         kinds::is_custom_group(self.api_group())
     }
 }

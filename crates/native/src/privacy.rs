@@ -21,7 +21,6 @@ use rqchart_core::internal::schema::Reference;
 use serde_json::Value;
 
 use crate::Chart;
-use crate::chart::{ChartExt as _, ChartSchemaExt as _};
 use crate::values::secrets;
 use names::Meaning;
 use schema::Schema;

@@ -367,14 +367,11 @@ impl Renderer {
         }
         findings
     }
-}
 
-/// The methods of [`Renderer`] for rqchart's own crates.
-#[easy_ext::ext(RendererExt)]
-pub impl Renderer {
     /// Lets a function run the templates of an edited chart, to limit their time and memory. The built-in ones need no limits.
-    #[allow(clippy::return_self_not_must_use, reason = "easy-ext would copy `must_use` to the impl")]
-    fn with_runner(mut self, runner: fn(TemplateJob) -> Result<Vec<Document>, Error>) -> Self {
+    #[must_use]
+    #[doc(hidden)]
+    pub fn with_runner(mut self, runner: fn(TemplateJob) -> Result<Vec<Document>, Error>) -> Self {
         self.templates.runner = runner;
         self
     }
@@ -384,7 +381,8 @@ pub impl Renderer {
     /// # Errors
     ///
     /// If the chart's own schema is invalid.
-    fn validate(&self, values: &Value) -> Result<Vec<Finding>, Error> {
+    #[doc(hidden)]
+    pub fn validate(&self, values: &Value) -> Result<Vec<Finding>, Error> {
         let SplitValues { settings, mut findings, .. } = self.split(values)?;
         findings.extend(schema::read(&settings).err().unwrap_or_default());
         Ok(findings)

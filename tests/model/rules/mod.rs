@@ -16,7 +16,6 @@ mod storage;
 
 use std::collections::BTreeSet;
 
-use rqchart_core::internal::diagnostic::CodeExt as _;
 use rqchart_core::internal::diagnostic::dotted;
 use rqchart_core::internal::diagnostic::{Code, Finding, pointer_keys};
 use rqchart_core::internal::rules;

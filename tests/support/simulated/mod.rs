@@ -14,7 +14,6 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use libtest_mimic::Failed;
-use rqchart_core::internal::simulate::SimulatorExt as _;
 use rqchart_core::internal::simulate::{Behaviour, Simulator, Trace};
 use rqchart_core::topology::Topology;
 

@@ -8,7 +8,7 @@ use rqchart::internal::SecretSearch;
 use rqchart_core::diagnostic::Code;
 use rqchart_core::internal::remove_chart_key;
 use rqchart_core::plan::Source;
-use rqchart_live::internal::{ClusterExt as _, DesiredExt as _, Presets, RevisionExt as _};
+use rqchart_live::internal::Presets;
 use rqchart_live::{Cluster, Desired, Revision};
 
 use crate::failure::Failure;

@@ -4,7 +4,6 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
 use rqchart_core::internal::diagnostic::printable;
-use rqchart_live::internal::ReleaseExt as _;
 
 use crate::failure::Failure;
 use crate::live::{ClusterArgs, text};

@@ -2,7 +2,6 @@
 
 use clap::Args;
 use rqchart_live::ErrorKind;
-use rqchart_live::internal::ClusterExt as _;
 
 use crate::failure::Failure;
 use crate::live::{self, ConnectionArgs};

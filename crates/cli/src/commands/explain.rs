@@ -5,7 +5,6 @@ mod tests;
 
 use clap::Args;
 use rqchart::internal::chart::CUSTOM_SCHEMA;
-use rqchart::internal::chart::ChartExt as _;
 use rqchart::{Chart, values};
 use rqchart_core::internal::diagnostic::{self, Example, Input};
 use rqchart_core::internal::ids::{Id, IdKind};

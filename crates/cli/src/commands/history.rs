@@ -4,10 +4,9 @@ use std::num::NonZeroUsize;
 
 use clap::{Args, Subcommand, ValueEnum};
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::plan::state;
 use rqchart_core::internal::plan::SetRole;
-use rqchart_live::internal::{Readiness, RevisionExt as _, VersionRecord};
+use rqchart_live::internal::{Readiness, VersionRecord};
 use rqchart_live::{Cluster, Revision, RevisionStatus, Timestamp};
 use serde::{Serialize, Serializer};
 use serde_json::json;

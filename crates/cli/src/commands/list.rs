@@ -1,7 +1,7 @@
 //! `rqchart list`: the releases, as Kubernetes knows them.
 
 use clap::Args;
-use rqchart_live::internal::{ClusterExt as _, ReleaseSummary};
+use rqchart_live::internal::ReleaseSummary;
 use serde_json::json;
 
 use crate::failure::Failure;

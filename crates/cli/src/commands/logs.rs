@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use clap::Args;
 use rqchart_core::internal::diagnostic::printable;
-use rqchart_live::internal::{LogLine, LogOptions, ReleaseExt as _};
+use rqchart_live::internal::{LogLine, LogOptions};
 
 use crate::failure::Failure;
 use crate::live::{ClusterArgs, parse_seconds};

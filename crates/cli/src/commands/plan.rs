@@ -6,7 +6,6 @@ use clap::{Args, ValueEnum};
 use rqchart::Manifest;
 use rqchart::internal::SecretSearch;
 use rqchart::internal::plan::{self, Comparison, Listing, Outcome, text};
-use rqchart_core::internal::plan::StepExt as _;
 use rqchart_core::internal::plan::{KubeContext, PlanVerdict, Source, Sources, quoted};
 use rqchart_core::internal::rules::elsewhere::OUTDATED_SCRIPTS;
 use rqchart_core::release::KubeVersion;

@@ -3,7 +3,6 @@
 use std::path::Path;
 
 use clap::Args;
-use rqchart_live::internal::{ReleaseExt as _, StatusExt as _};
 use rqchart_live::{DiskState, Recovery};
 
 use crate::failure::Failure;

@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
-use rqchart_live::internal::ReleaseExt as _;
 
 use crate::failure::Failure;
 use crate::live::{self, ClusterArgs, RiskArgs, text};

@@ -1,7 +1,6 @@
 //! `rqchart schema`: the JSON Schema of values.
 
 use clap::Args;
-use rqchart::internal::chart::ChartSchemaExt as _;
 use rqchart::internal::chart::{self, CUSTOM_SCHEMA};
 use rqchart_core::internal::with_chart_key;
 

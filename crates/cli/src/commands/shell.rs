@@ -9,7 +9,7 @@ use std::io::{self, IsTerminal as _, Read as _};
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use rqchart_live::internal::{PipedInput, ReleaseExt as _, SqlConsole, SqlInput, SqlScreen as _, SqlSession};
+use rqchart_live::internal::{PipedInput, SqlConsole, SqlInput, SqlScreen as _, SqlSession};
 use rqchart_live::{Release, SqlAnswer};
 use serde_json::Value;
 

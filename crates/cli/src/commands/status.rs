@@ -4,7 +4,6 @@ use std::io::{self, IsTerminal as _};
 use std::time::Duration;
 
 use clap::Args;
-use rqchart_live::internal::{ClusterExt as _, ReleaseExt as _, StatusExt as _};
 use rqchart_live::{Cluster, Comparison, ErrorKind, ProblemKind, Release, Status};
 use serde::Serialize;
 

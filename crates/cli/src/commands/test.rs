@@ -2,7 +2,7 @@
 
 use clap::{Args, ValueEnum};
 use rqchart_live::Progress;
-use rqchart_live::internal::{CaseOutcome, CaseResult, ClusterExt as _};
+use rqchart_live::internal::{CaseOutcome, CaseResult};
 
 use crate::failure::Failure;
 use crate::flags::{ChartArgs, FindingArgs, PlaceArgs, ValueArgs};

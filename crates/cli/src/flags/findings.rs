@@ -1,7 +1,6 @@
 //! `--strict` and `--allow`: which findings are reported, and which of them make a command fail.
 
 use clap::Args;
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::diagnostic::{Code, Finding, closest};
 use rqchart_core::internal::rules;
 

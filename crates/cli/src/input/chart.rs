@@ -6,8 +6,6 @@ use rqchart::Chart;
 use rqchart::internal::chart::archive;
 use rqchart::internal::chart::{ChartReference, OciReference};
 use rqchart::internal::files;
-#[cfg(feature = "live")]
-use rqchart_live::internal::RegistriesExt as _;
 
 use super::boundary;
 use crate::failure::Failure;

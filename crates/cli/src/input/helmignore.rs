@@ -3,7 +3,6 @@
 use std::path::Path;
 
 use rqchart::Chart;
-use rqchart::internal::chart::ChartExt as _;
 use rqchart::internal::{HelmIgnore, chart};
 
 use crate::failure::Failure;

@@ -1,6 +1,5 @@
 //! The sources that the value flags name: presets, a link, files and `--set` flags. Files with manifests are the application.
 
-use rqchart::internal::ApplicationExt as _;
 use rqchart::internal::chart::{examples, presets};
 use rqchart::internal::input::CHART_VALUES;
 use rqchart::internal::link::{self, State};

@@ -8,13 +8,9 @@ use std::path::PathBuf;
 
 use clap::Args;
 use rqchart::internal::connect;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart_core::internal::diagnostic::closest;
 use rqchart_core::internal::plan::direct_text;
-use rqchart_live::internal::{
-    ApplyOptionsExt as _, ChangeExt as _, ClusterExt as _, DROPPED_VALUES, DesiredExt as _, FirstCopy, NO_PASSWORD,
-    RevisionExt as _, hides_workloads,
-};
+use rqchart_live::internal::{DROPPED_VALUES, FirstCopy, NO_PASSWORD};
 use rqchart_live::{
     ApplyOptions, Change, Cluster, Desired, Problem, ProblemKind, Proposal, Revision, Status, Unfinished,
     WorkloadStatus,
@@ -337,7 +333,7 @@ async fn status(cluster: &Cluster, desired: &Desired, change: Option<&Change>) -
     let status = status.await;
     let mut status = status.unwrap_or_default();
     let is_noise = |it: &Problem| match it.id {
-        ProblemKind::NotChecked => !hides_workloads(it),
+        ProblemKind::NotChecked => !it.hides_workloads,
         id => id == ProblemKind::KnownBugs,
     };
     status.problems.retain(|problem| !is_noise(problem));

@@ -5,7 +5,6 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use rqchart_live::Cluster;
-use rqchart_live::internal::{ClusterExt as _, ReleaseExt as _};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::{SHOWN_MEGABYTES, question, until_interrupted};

@@ -7,7 +7,6 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::{APPLICATION_FOLDER, bundle, objects};
 use rqchart_core::topology::Topology;
 

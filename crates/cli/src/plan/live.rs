@@ -5,7 +5,6 @@
 
 use rqchart::Manifest;
 use rqchart::internal::objects as manifests;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::ownership::{Ownership, Standing, is_same};
 use rqchart::internal::plan::{inventory, left_claims};
 use rqchart_core::internal::kinds;

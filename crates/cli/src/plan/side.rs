@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use rqchart::check::check_files;
-use rqchart::internal::chart::ChartExt as _;
 use rqchart::internal::functions::is_cluster;
 use rqchart::internal::plan::inventory::is_database;
 use rqchart::internal::{SecretSearch, objects};

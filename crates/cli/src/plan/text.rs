@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use rqchart::plan::text::plain;
-use rqchart_core::internal::plan::StepExt as _;
 use rqchart_core::internal::plan::{KubeContext, Plan};
 
 use crate::report::{self, Width};

@@ -9,7 +9,6 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 use std::{fs, thread};
 
-use rqchart::internal::RendererExt as _;
 use rqchart::internal::TemplateJob;
 use rqchart::{Chart, Document, Error, Renderer};
 

@@ -5,7 +5,6 @@ use std::path::PathBuf;
 use rqchart::Manifest;
 use rqchart::internal::plan::{self, Plan, PlanVerdict, Sources};
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::internal::plan::SetChart as _;
 use rqchart_core::internal::plan::{KubeContext, Source};
 use rqchart_core::release::KubeVersion;
 

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use rqchart_core::internal::diagnostic::CodeExt as _;
 use rqchart_core::internal::diagnostic::{Code, Example, Input};
 use serde_json::Value;
 

@@ -61,13 +61,10 @@ macro_rules! codes {
             pub const fn fix(self) -> &'static str {
                 match self { $(Self::$variant => $fix,)* }
             }
-        }
 
-        /// The methods of [`Code`] for rqchart's own crates.
-        #[easy_ext::ext(CodeExt)]
-        pub impl Code {
             /// Returns one example for each severity that the finding can have.
-            fn examples(self) -> &'static [$crate::diagnostic::Example] {
+            #[doc(hidden)]
+            pub fn examples(self) -> &'static [$crate::diagnostic::Example] {
                 use $crate::diagnostic::{Example, Input, Severity};
                 match self {
                     $(Self::$variant => &[$(

@@ -192,6 +192,50 @@ impl Finding {
     pub fn with_hint(self, hint: impl Into<String>) -> Self {
         Self { hint: Some(hint.into()), correction: None, ..self }
     }
+
+    /// Returns the facts that no report shows.
+    #[doc(hidden)]
+    pub fn notes(&self) -> &Notes {
+        &self.notes
+    }
+
+    /// Returns these facts, to change them.
+    #[doc(hidden)]
+    pub fn notes_mut(&mut self) -> &mut Notes {
+        &mut self.notes
+    }
+
+    /// Says that its message and its hint have only the words of rqchart and of the chart.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn without_values(mut self) -> Self {
+        self.notes.quotes_no_value = true;
+        self
+    }
+
+    /// Says that Kubernetes refuses an object, or that a pod starts in no cluster.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn blocking(mut self, blocker: Blocker) -> Self {
+        self.notes.blocker = Some(blocker);
+        self
+    }
+
+    /// Begins the message with the kind and the name of an object.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn about(mut self, kind: &str, name: &str) -> Self {
+        self.message.insert_str(0, &format!("{kind} {name}: "));
+        self.notes.subject = Some(name.to_owned());
+        self
+    }
+
+    /// Hides texts in the message, the hint and the quoted lines.
+    #[doc(hidden)]
+    pub fn hide(&mut self, texts: &[String]) {
+        self.hide_in_lines(texts);
+        self.hide_in_sentences(texts);
+    }
 }
 
 /// A path with dots alone would be right for `--set`, but an unknown key in YAML.
@@ -218,47 +262,5 @@ impl fmt::Display for Finding {
 impl Serialize for Rule {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(self.id)
-    }
-}
-
-/// The methods of [`Finding`] for rqchart's own crates.
-#[easy_ext::ext(FindingExt)]
-pub impl Finding {
-    /// Returns the facts that no report shows.
-    fn notes(&self) -> &Notes {
-        &self.notes
-    }
-
-    /// Returns these facts, to change them.
-    fn notes_mut(&mut self) -> &mut Notes {
-        &mut self.notes
-    }
-
-    /// Says that its message and its hint have only the words of rqchart and of the chart.
-    #[allow(clippy::return_self_not_must_use, reason = "easy-ext would copy `must_use` to the impl")]
-    fn without_values(mut self) -> Self {
-        self.notes.quotes_no_value = true;
-        self
-    }
-
-    /// Says that Kubernetes refuses an object, or that a pod starts in no cluster.
-    #[allow(clippy::return_self_not_must_use, reason = "easy-ext would copy `must_use` to the impl")]
-    fn blocking(mut self, blocker: Blocker) -> Self {
-        self.notes.blocker = Some(blocker);
-        self
-    }
-
-    /// Begins the message with the kind and the name of an object.
-    #[allow(clippy::return_self_not_must_use, reason = "easy-ext would copy `must_use` to the impl")]
-    fn about(mut self, kind: &str, name: &str) -> Self {
-        self.message.insert_str(0, &format!("{kind} {name}: "));
-        self.notes.subject = Some(name.to_owned());
-        self
-    }
-
-    /// Hides texts in the message, the hint and the quoted lines.
-    fn hide(&mut self, texts: &[String]) {
-        self.hide_in_lines(texts);
-        self.hide_in_sentences(texts);
     }
 }

@@ -13,7 +13,6 @@ use super::model::source::Sources;
 use super::model::state::{Set, State};
 use super::model::step::Step;
 use super::model::target::{HelmRelease, Manifests};
-use crate::plan::ObjectChangeExt as _;
 
 /// When a step is done. No data is lost in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

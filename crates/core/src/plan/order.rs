@@ -13,7 +13,6 @@ mod preflight;
 use super::draft::Draft;
 use super::judge::stopped;
 use super::{Consequence, KubeContext, Step};
-use crate::plan::StepExt as _;
 
 pub(super) fn run(mut draft: Draft<'_>) -> (Vec<Consequence>, Vec<Step>) {
     // The rules have seen the release with its pods.

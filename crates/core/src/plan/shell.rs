@@ -20,17 +20,17 @@ use super::model::action::{Action, Condition};
 use super::model::step::Step;
 use super::model::target::Manifests;
 
-/// The methods of [`Step`] for rqchart's own crates.
-#[easy_ext::ext(StepExt)]
-pub impl Step {
+impl Step {
     /// Writes the commands again, so that each of them names this cluster.
-    fn use_context(&mut self, context: &KubeContext) {
+    #[doc(hidden)]
+    pub fn use_context(&mut self, context: &KubeContext) {
         let shell = Shell { context, script: None };
         self.commands = self.actions.iter().flat_map(|action| shell.commands(action)).collect();
     }
 
     /// Replaces the commands of a backup by `rqchart backup`, for a person who has that program. It finds the user itself.
-    fn use_rqchart_backup(&mut self, context: &KubeContext) {
+    #[doc(hidden)]
+    pub fn use_rqchart_backup(&mut self, context: &KubeContext) {
         if let [Action::BackUp { cluster, closes_services: false, .. }] = &self.actions[..]
             && cluster.has_scripts
         {

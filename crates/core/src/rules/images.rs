@@ -1,6 +1,6 @@
 //! Rules about the names of images.
 
-use crate::diagnostic::{Blocker, Code, Correction, Finding, FindingExt as _, Report};
+use crate::diagnostic::{Blocker, Code, Correction, Finding, Report};
 use crate::rqlited::tag_without_prefix;
 use crate::settings::{ExporterImage, UploaderImage};
 use crate::topology::Topology;

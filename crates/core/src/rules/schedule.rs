@@ -1,6 +1,6 @@
 //! Rules about the schedule of the backup job.
 
-use crate::diagnostic::{Blocker, Code, Finding, FindingExt as _, Report};
+use crate::diagnostic::{Blocker, Code, Finding, Report};
 use crate::schedule::{Schedule, ScheduleError};
 use crate::settings::{BackupVolume, CronSchedule, Quantity, ScheduledBackup, TimeZone};
 use crate::topology::Topology;

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use std::ops::RangeInclusive;
 
 use super::{ip_range, kubernetes};
-use crate::diagnostic::{Blocker, Code, Finding, FindingExt as _, Report};
+use crate::diagnostic::{Blocker, Code, Finding, Report};
 use crate::settings::{
     Ip, IpFamily, IpFamilyPolicy, Port, ServiceType, SessionAffinity, TrafficDistribution, TrafficPolicy,
 };

@@ -11,7 +11,6 @@ use jsonschema::{PatternOptions, Validator};
 use serde_json::{Map, Value};
 
 use super::findings::types;
-use crate::diagnostic::FindingExt as _;
 use crate::diagnostic::{Finding, MAX_FINDINGS, pointer_keys};
 
 /// The key of a chart's own values.

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::mistakes::{self, Mistake, Problem};
 use super::validator::KUBERNETES;
 use super::{findings, objects};
-use crate::diagnostic::{Blocker, Code, Correction, Finding, FindingExt as _, Severity, closest};
+use crate::diagnostic::{Blocker, Code, Correction, Finding, Severity, closest};
 use crate::kinds;
 
 /// The settings to check, as JSON pointers, with the names of their schemas in `kubernetes.json`.

@@ -5,7 +5,7 @@
 use serde_json::Value;
 
 use super::kubernetes::PARTS;
-use crate::diagnostic::{Blocker, Code, Finding, FindingExt as _, pointer};
+use crate::diagnostic::{Blocker, Code, Finding, pointer};
 use crate::release::KubeVersion;
 
 /// Fields that 1.27 doesn't have: the end of the path without indexes, the first minor version with the field, the first one

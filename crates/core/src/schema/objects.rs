@@ -9,7 +9,7 @@ mod types;
 
 use serde_json::{Map, Value};
 
-use crate::diagnostic::{Blocker, Code, Finding, FindingExt as _, MAX_FINDINGS, closest, pointer};
+use crate::diagnostic::{Blocker, Code, Finding, MAX_FINDINGS, closest, pointer};
 use crate::release::KubeVersion;
 use types::{Field, Type};
 

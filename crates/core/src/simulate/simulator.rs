@@ -72,13 +72,10 @@ impl Simulator {
         world.recorder.clear();
         world
     }
-}
 
-/// The methods of [`Simulator`] for rqchart's own crates.
-#[easy_ext::ext(SimulatorExt)]
-pub impl Simulator {
     /// Creates a simulator whose scripts and probes behave differently after the installation.
-    fn behaving(topology: &Topology, behaviour: Behaviour) -> Self {
+    #[doc(hidden)]
+    pub fn behaving(topology: &Topology, behaviour: Behaviour) -> Self {
         Self { settings: Settings::of(topology), behaviour }
     }
 }

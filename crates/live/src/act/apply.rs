@@ -31,7 +31,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use futures_util::FutureExt as _;
 use k8s_openapi::api::core::v1::Namespace;
-use rqchart::internal::objects::ManifestExt as _;
 use serde_json::json;
 
 use crate::act::let_go::returned_objects;

@@ -102,7 +102,8 @@ impl Release {
     ///
     /// # Errors
     /// If the file exists, several pods lead, no data can be reached, or all of it is damaged.
-    pub(crate) async fn back_up_newest(&self, file: &Path) -> Result<NewestCopy> {
+    #[doc(hidden)]
+    pub async fn back_up_newest(&self, file: &Path) -> Result<NewestCopy> {
         new_part(file)?; // before the long checks
         let current = self.options.retry_for(RETRIES, || self.observe_with_faults()).await?;
         // An open transaction prevents the snapshots that a comparison needs.

@@ -36,7 +36,8 @@ impl Release {
     ///
     /// # Errors
     /// If no user may take backups, or there is neither a leader nor a pod that has exited for its data. Damage is no error: see [`Comparison::problem`].
-    pub(crate) async fn compare_rows(&self) -> Result<Comparison> {
+    #[doc(hidden)]
+    pub async fn compare_rows(&self) -> Result<Comparison> {
         let current = self.observe_with_faults().boxed().await?;
         if !current
             .seen

@@ -8,7 +8,6 @@ mod uploads;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::views::{ObjectExt as _, PodView, data_claim_name};
 use rqchart_core::internal::plan::HasKind as _;
 
@@ -36,7 +35,8 @@ impl Cluster {
     /// # Errors
     /// If the release exists and doesn't wait for a backup, if it has no scheduled backups, if none of its users may load a backup, or if the backup is missing,
     /// damaged, or encrypted with another key.
-    pub(crate) async fn download_first_copy(&self, desired: &Desired, copy: Option<&str>) -> Result<FirstCopy> {
+    #[doc(hidden)]
+    pub async fn download_first_copy(&self, desired: &Desired, copy: Option<&str>) -> Result<FirstCopy> {
         let history = self.own_history(&desired.release).await?;
         let loaded = loaded_first_backup(&history).filter(|name| copy.is_none_or(|copy| is_meant(name, copy)));
         let (was_loaded, chosen) = match loaded {

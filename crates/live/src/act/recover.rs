@@ -92,7 +92,8 @@ impl Release {
     /// # Errors
     /// Unless the others keep their quorum without it, their rows outrank its own, and one of them has an intact database and an
     /// intact stored snapshot. Also if the pod works and has those rows.
-    pub(crate) async fn prepare_rebuild(&self, pod: &str) -> Result<Recovery> {
+    #[doc(hidden)]
+    pub async fn prepare_rebuild(&self, pod: &str) -> Result<Recovery> {
         self.check_not_stopped().await?;
         let current = self.options.retry_for(SETTLING, || async {
             let current = self.observe_in_detail().await?;
@@ -116,7 +117,8 @@ impl Release {
     ///
     /// # Errors
     /// If one of them is Ready or its pods still answer, or if a disk would be given up without bringing a quorum.
-    pub(crate) async fn prepare_node_loss(&self, nodes: &[String]) -> Result<Recovery> {
+    #[doc(hidden)]
+    pub async fn prepare_node_loss(&self, nodes: &[String]) -> Result<Recovery> {
         Ok(self.plan_loss(nodes).await?.1)
     }
 
@@ -124,7 +126,8 @@ impl Release {
     ///
     /// # Errors
     /// If no other node can run it, or the cluster can't spare it or its disk.
-    pub(crate) async fn prepare_move(&self, pod: &str) -> Result<Recovery> {
+    #[doc(hidden)]
+    pub async fn prepare_move(&self, pod: &str) -> Result<Recovery> {
         self.check_not_stopped().await?;
         let (current, plan) = self.plan_move(pod).await?;
         if plan.keeps_disk {

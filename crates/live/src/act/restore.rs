@@ -121,7 +121,8 @@ impl Release {
     ///
     /// # Errors
     /// As for `prepare_restore`. Also if a disk can't be replaced.
-    pub(crate) async fn prepare_start_over(&self, source: Source<'_>) -> Result<Restore> {
+    #[doc(hidden)]
+    pub async fn prepare_start_over(&self, source: Source<'_>) -> Result<Restore> {
         let (name, file, content) = self.fetch_backup(source).await?;
         Box::pin(self.check_services_can_close()).await?;
         let (examination, is_stuck) = self.examine_for_start_over().boxed().await?;
@@ -213,7 +214,8 @@ impl Release {
     ///
     /// # Errors
     /// If the API server doesn't answer.
-    pub(crate) async fn migration_command(&self) -> Result<Option<String>> {
+    #[doc(hidden)]
+    pub async fn migration_command(&self) -> Result<Option<String>> {
         let history = self.readable_history().await?;
         let unfinished = history.last().filter(|last| last.is_at_application());
         let hooks = unfinished.or(applied_application(&history)).map_or_default(Revision::hooks);

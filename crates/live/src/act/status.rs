@@ -43,7 +43,8 @@ impl Cluster {
     ///
     /// # Errors
     /// If the API server doesn't answer.
-    pub(crate) async fn remains(&self, all_namespaces: bool) -> Result<Vec<Status>> {
+    #[doc(hidden)]
+    pub async fn remains(&self, all_namespaces: bool) -> Result<Vec<Status>> {
         let namespace = (!all_namespaces).then(|| self.namespace());
         let api = self.api.in_namespace(namespace);
         let (whole, scripts, secrets) = tokio::join!(

@@ -65,7 +65,8 @@ impl Cluster {
     ///
     /// # Errors
     /// If the values have errors, or the release could touch something that exists.
-    pub(crate) async fn prepare_trial(&self, renderer: &Renderer, values: &Value) -> Result<Trial> {
+    #[doc(hidden)]
+    pub async fn prepare_trial(&self, renderer: &Renderer, values: &Value) -> Result<Trial> {
         let release = format!("rqchart-test-{:06x}", RandomState::new().hash_one(()) >> 40);
         let target = self.target_for(&release, renderer.chart()).await?.check(renderer.chart().info());
         let target = target.map_err(|findings| Error::refused(rqchart::Findings::from(findings).to_string()))?;
@@ -95,7 +96,8 @@ impl Cluster {
     /// Installs the release, and runs the test cases while a client writes. `report` gets each result at once.
     ///
     /// Call [`end_trial`](Self::end_trial) afterwards, also if you drop this future.
-    pub(crate) async fn run_trial(&self, trial: &Trial, report: impl Fn(&CaseResult)) -> Vec<CaseResult> {
+    #[doc(hidden)]
+    pub async fn run_trial(&self, trial: &Trial, report: impl Fn(&CaseResult)) -> Vec<CaseResult> {
         let writer = Writer::default();
         let cases = Cases { cluster: self, trial, writer: &writer };
         let run = async {
@@ -124,7 +126,8 @@ impl Cluster {
     ///
     /// # Errors
     /// If something of it is left. The message says how to delete that.
-    pub(crate) async fn end_trial(&self, trial: &Trial) -> Result<()> {
+    #[doc(hidden)]
+    pub async fn end_trial(&self, trial: &Trial) -> Result<()> {
         let remove = async {
             Box::pin(self.remove(&trial.release, Scope { with_volumes: true, with_hooks: false })).await?;
             // That can miss a PVC that Kubernetes was just creating.

@@ -8,7 +8,6 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{ConfigMap, Pod, Secret, Service};
 use rqchart::Manifest;
 use rqchart::internal::connect;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::reads_key;
 use rqchart::internal::users::{ADDRESS_KEY, client_keys};
 use rqchart::internal::views::{ObjectExt as _, entries, items};
@@ -73,7 +72,8 @@ impl Release {
     ///
     /// # Errors
     /// If the release has no Secret of its user's own, something else writes that Secret, or an edit doesn't fit its users.
-    pub(crate) async fn prepare_users(&self, edits: &[UserEdit]) -> Result<UsersChange> {
+    #[doc(hidden)]
+    pub async fn prepare_users(&self, edits: &[UserEdit]) -> Result<UsersChange> {
         let set = self.api.require::<StatefulSet>(&self.voters().name).await?;
         let files = Mounted::new(set.as_set().template(), &self.voters().container);
         let (name, key) = files.source("auth").ok_or_else(|| {
@@ -137,7 +137,8 @@ impl Release {
     ///
     /// # Errors
     /// If the Secret has changed since the change was prepared.
-    pub(crate) async fn change_users(&self, change: &UsersChange) -> Result<()> {
+    #[doc(hidden)]
+    pub async fn change_users(&self, change: &UsersChange) -> Result<()> {
         self.guard().await?.mounted::<Secret>(&change.secret).await?.patch(&change.patch).await
     }
 

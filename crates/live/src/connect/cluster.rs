@@ -4,7 +4,6 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rqchart::internal::chart::ChartExt as _;
 use rqchart::{Chart, Target};
 use rqchart_core::internal::plan::KubeContext;
 use rqchart_core::release::KubeVersion;
@@ -67,17 +66,20 @@ impl Cluster {
     }
 
     /// Returns the name of the kubeconfig's context, if it uses one.
-    pub(crate) fn context(&self) -> Option<&str> {
+    #[doc(hidden)]
+    pub fn context(&self) -> Option<&str> {
         self.api.connection.context()
     }
 
     /// Returns the flags with which printed commands reach the same cluster.
-    pub(crate) fn printed_context(&self) -> KubeContext {
+    #[doc(hidden)]
+    pub fn printed_context(&self) -> KubeContext {
         KubeContext::new(self.options.context.as_deref(), self.options.kubeconfig.as_deref())
     }
 
     /// Returns the URL of the API server, unless the caller has brought the client.
-    pub(crate) fn server(&self) -> Option<String> {
+    #[doc(hidden)]
+    pub fn server(&self) -> Option<String> {
         self.api.connection.server()
     }
 
@@ -118,7 +120,9 @@ impl Cluster {
         Self { api: self.api.stage(), ..self.clone() }
     }
 
-    pub(crate) fn without_stage(&self) -> Self {
+    #[must_use]
+    #[doc(hidden)]
+    pub fn without_stage(&self) -> Self {
         Self { api: self.api.without_stage(), ..self.clone() }
     }
 
@@ -131,7 +135,8 @@ impl Cluster {
     }
 
     /// Returns the releases that operations of this cluster have locked, also if those were dropped.
-    pub(crate) fn locked_releases(&self) -> Vec<String> {
+    #[doc(hidden)]
+    pub fn locked_releases(&self) -> Vec<String> {
         self.api.connection.locks().keys().cloned().collect()
     }
 
@@ -142,7 +147,8 @@ impl Cluster {
     ///
     /// # Errors
     /// If the API server doesn't answer soon.
-    pub(crate) async fn unlock(&self, release: &str) -> Result<()> {
+    #[doc(hidden)]
+    pub async fn unlock(&self, release: &str) -> Result<()> {
         // Without the lock, another run may have closed the Services.
         if self.locked_releases().iter().any(|locked| locked == release)
             && let Some(sentence) = Box::pin(self.gate(release).open_if_whole()).await
@@ -156,7 +162,8 @@ impl Cluster {
     ///
     /// # Errors
     /// If the API server doesn't answer soon.
-    pub(crate) async fn delete_temporary_objects(&self) -> Result<()> {
+    #[doc(hidden)]
+    pub async fn delete_temporary_objects(&self) -> Result<()> {
         let deletion = tokio::time::timeout(Duration::from_secs(10), Owned::delete_temporary(&self.api, |_| true));
         deletion.await.unwrap_or_else(|_| Err(Error::failed("the API server doesn't answer")))
     }

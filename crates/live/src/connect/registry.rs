@@ -105,17 +105,20 @@ impl Registries {
     }
 
     /// Words its advice for the plugin of Argo CD, or for the CLI.
-    pub(crate) fn set_plugin(&mut self, is_plugin: bool) {
+    #[doc(hidden)]
+    pub fn set_plugin(&mut self, is_plugin: bool) {
         self.is_plugin = is_plugin;
     }
 
     /// Pulls a chart, and verifies its digests and its version. With a digest, a chart in the user's cache needs no network.
-    pub(crate) async fn pull(&self, reference: &OciReference) -> Result<PulledChart> {
+    #[doc(hidden)]
+    pub async fn pull(&self, reference: &OciReference) -> Result<PulledChart> {
         self.pull_into(&Cache::of_user(), reference).await
     }
 
     /// Does the same without the cache, which may have a digest from another address.
-    pub(crate) async fn pull_without_cache(&self, reference: &OciReference) -> Result<PulledChart> {
+    #[doc(hidden)]
+    pub async fn pull_without_cache(&self, reference: &OciReference) -> Result<PulledChart> {
         self.pull_into(&Cache(None), reference).await
     }
 

@@ -139,7 +139,8 @@ impl Release {
     }
 
     /// Returns a name in a folder for data that is saved before a change, which no file has yet.
-    pub(crate) fn name_for_saved(&self, folder: &Path, subject: &str) -> PathBuf {
+    #[doc(hidden)]
+    pub fn name_for_saved(&self, folder: &Path, subject: &str) -> PathBuf {
         let start = format!("{}-{subject}-{}", self.namespace(), Timestamp::now().strftime("%Y%m%dT%H%M%SZ"));
         let name = |number| if number == 1 { format!("{start}.sqlite") } else { format!("{start}-{number}.sqlite") };
         (1..u32::MAX).map(|number| folder.join(name(number))).find(|name| !name.exists()).expect("there are many names")

@@ -37,7 +37,6 @@ mod take_over;
 pub(crate) mod volume_sizes;
 mod warnings;
 
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::ApplicationChange;
 use rqchart::internal::plan::{Options, plan_with};
 use rqchart_core::plan::{ConsequenceKind, ObjectRef, Plan, Source, Sources};

@@ -4,7 +4,6 @@ use rqchart::Manifest;
 use rqchart::internal::has_port;
 use rqchart::internal::views::{ContainerView, ObjectExt, entries, items};
 use rqchart_core::internal::ChangedField;
-use rqchart_core::internal::plan::FieldChangeExt as _;
 use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::internal::topology::{HTTP_PORT, RAFT_PORT};
 use rqchart_core::plan::{FieldChange, ObjectChange};

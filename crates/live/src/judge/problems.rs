@@ -43,7 +43,8 @@ pub struct Problem {
     pub is_error: bool,
     /// Whether it says that the application's workloads couldn't be read.
     #[serde(skip)]
-    pub(crate) hides_workloads: bool,
+    #[doc(hidden)]
+    pub hides_workloads: bool,
     /// What is wrong, and why.
     pub message: String,
     /// The next command, or what else to do.

@@ -115,7 +115,8 @@ pub enum Role {
 
 impl Status {
     /// Adds what a comparison has found.
-    pub(crate) fn add_comparison(&mut self, rows: &Comparison) {
+    #[doc(hidden)]
+    pub fn add_comparison(&mut self, rows: &Comparison) {
         self.add_diagnosis(rows);
         if let Some(statistics) = rows.statistics.clone() {
             self.problems.insert(self.problems.iter().take_while(|it| it.is_error).count(), statistics);

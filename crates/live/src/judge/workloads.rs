@@ -4,7 +4,6 @@ mod custom_resources;
 
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::plan::{LAST_APPLIED, unready_reason};
 use rqchart::internal::views::{ContainerStatus, ObjectExt as _, PodView};
 use rqchart_core::internal::plan::HasKind as _;

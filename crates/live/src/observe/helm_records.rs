@@ -8,7 +8,6 @@ use base64::engine::general_purpose::STANDARD;
 use flate2::read::GzDecoder;
 use k8s_openapi::api::core::v1::Secret;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::objects::parse_text;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::plan::HelmRelease;

@@ -3,7 +3,6 @@
 use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::ConfigMap;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::ownership::{Ownership, Standing};
 use rqchart::internal::parts::has_application_workload;
 use rqchart::internal::plan::inventory::{self, is_claim_of, is_database};

@@ -15,7 +15,7 @@ use crate::connect::cluster::Cluster;
 use crate::connect::release::Release;
 use crate::error::{Result, permitted};
 use crate::observe::owner::Owner;
-use crate::observe::revision::{LABEL, Revision, RevisionStatus, newest, readable};
+use crate::observe::revision::{LABEL, Revision, RevisionStatus, newest_first};
 
 /// A release, as Kubernetes knows it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
@@ -55,7 +55,8 @@ impl Cluster {
     ///
     /// # Errors
     /// If StatefulSets and ConfigMaps can't be read. Without RBAC permission to list Secrets, the revisions are left out.
-    pub(crate) async fn list(&self, all_namespaces: bool) -> Result<Vec<ReleaseSummary>> {
+    #[doc(hidden)]
+    pub async fn list(&self, all_namespaces: bool) -> Result<Vec<ReleaseSummary>> {
         let namespace = (!all_namespaces).then(|| self.namespace());
         let stage = self.stage();
         let api = stage.api.in_namespace(namespace);
@@ -68,10 +69,11 @@ impl Cluster {
             found.entry(key).or_default();
         }
         let complete = |(key @ (namespace, name), summary): ((&str, &str), ReleaseSummary)| {
-            let own: Vec<_> = secrets.iter().filter(|secret| revision_of(secret) == Some(key)).collect();
-            let revision = newest(own.iter().copied());
-            let is_applied = |it: &Revision| it.status != RevisionStatus::Reverted;
-            let applied = revision.clone().filter(is_applied).or_else(|| readable(&own).into_iter().rfind(is_applied));
+            let mut revisions = newest_first(secrets.iter().filter(|it| revision_of(it) == Some(key))).peekable();
+            let newest = revisions.peek().and_then(Option::as_ref);
+            let (revision, updated, status) =
+                (newest.map(|it| it.number), newest.map(|it| it.time), newest.map(|it| it.status));
+            let applied = revisions.flatten().find(|it| it.status != RevisionStatus::Reverted);
             ReleaseSummary {
                 chart: applied.as_ref().and_then(Revision::chart_label),
                 application_chart: applied.as_ref().and_then(Revision::application_chart),
@@ -79,9 +81,9 @@ impl Cluster {
                 has_own_chart: applied.is_some_and(|it| it.has_own_chart()),
                 name: name.to_owned(),
                 namespace: namespace.to_owned(),
-                revision: revision.as_ref().map(|it| it.number),
-                updated: revision.as_ref().map(|it| it.time),
-                status: revision.map(|it| it.status),
+                revision,
+                updated,
+                status,
                 ..summary
             }
         };
@@ -92,7 +94,8 @@ impl Cluster {
     ///
     /// # Errors
     /// If these can't be read.
-    pub(crate) async fn has_release(&self, release: &str) -> Result<bool> {
+    #[doc(hidden)]
+    pub async fn has_release(&self, release: &str) -> Result<bool> {
         if !self.revision_secrets(release).await?.is_empty() {
             return Ok(true);
         }

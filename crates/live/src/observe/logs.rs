@@ -7,7 +7,6 @@ use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::jiff::Timestamp;
 use kube::api::LogParams;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::plan::inventory;
 use rqchart::internal::plan::unready_reason;
 use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
@@ -55,7 +54,8 @@ impl Release {
     ///
     /// # Errors
     /// If pods can't be listed.
-    pub(crate) async fn pod_states(&self) -> Result<Vec<(String, Option<String>)>> {
+    #[doc(hidden)]
+    pub async fn pod_states(&self) -> Result<Vec<(String, Option<String>)>> {
         let pods = self.database_pods().await?.into_iter();
         Ok(pods.map(|pod| (pod.name.clone(), unready_reason(&pod, &self.voters().container))).collect())
     }
@@ -64,7 +64,8 @@ impl Release {
     ///
     /// # Errors
     /// If pods can't be listed. A log that can't be read is in [`Logs::errors`].
-    pub(crate) async fn logs(&self, options: &LogOptions) -> Result<Logs> {
+    #[doc(hidden)]
+    pub async fn logs(&self, options: &LogOptions) -> Result<Logs> {
         let mut pods = self.database_pods().await?;
         let mut helpers = self.api.list::<Pod>(&inventory::selector(self.name())).await?;
         // The pods of the database's jobs have the label that its NetworkPolicy selects.

@@ -4,7 +4,6 @@ use futures_util::future::join_all;
 use k8s_openapi::api::core::v1::{Secret, Service};
 use rqchart::Manifest;
 use rqchart::internal::connect;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::plan::LAST_APPLIED;
 use rqchart::internal::plan::inventory::named_by_scripts;
 use rqchart::internal::requirements::Requirement;
@@ -111,7 +110,8 @@ impl ReleaseObjects {
 
 impl Cluster {
     /// Returns a user of a release who may send a query, if its Secret can be read.
-    pub(crate) async fn query_user(&self, objects: &[Manifest]) -> Option<String> {
+    #[doc(hidden)]
+    pub async fn query_user(&self, objects: &[Manifest]) -> Option<String> {
         connect::query_user(&self.api.get::<Secret>(users_secret(objects)?).await.ok()??)
     }
 }

@@ -17,7 +17,6 @@ pub(crate) mod way_back;
 use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::Hook;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::settings::DnsLabel;
@@ -172,12 +171,14 @@ impl Revision {
     }
 
     /// Returns the names of the presets among its values.
-    pub(crate) fn presets(&self) -> &Presets {
+    #[doc(hidden)]
+    pub fn presets(&self) -> &Presets {
         &self.presets
     }
 
     /// Returns why the application may not serve after a rollback, each with a command.
-    pub(crate) fn reminders(&self) -> &[String] {
+    #[doc(hidden)]
+    pub fn reminders(&self) -> &[String] {
         &self.reminders
     }
 
@@ -268,12 +269,12 @@ pub(crate) fn applied_revisions(history: &[Revision]) -> impl DoubleEndedIterato
 struct History {
     /// The oldest comes first.
     revisions: Vec<Revision>,
-    /// For each Secret that can't be read, the number in its name and the reason.
-    unreadable: Vec<(Option<u32>, Error)>,
+    /// Why some Secrets can't be read.
+    unreadable: Vec<Error>,
 }
 
 impl History {
-    /// Reads the Secrets of one release. All revisions are read here, because the migration of one can need those before it.
+    /// Unpacks all revisions among the Secrets of one release.
     fn read<'a>(secrets: impl IntoIterator<Item = &'a Manifest>, adapt: fn(Revision, &Manifest) -> Revision) -> Self {
         let mut history = Self { revisions: Vec::new(), unreadable: Vec::new() };
         let (parts, secrets): (Vec<_>, Vec<_>) = secrets.into_iter().partition(|it| secret::is_part(it));
@@ -281,7 +282,7 @@ impl History {
         for secret in secrets {
             match secret::read(secret, &parts) {
                 Ok(stored) => unpacked.push((stored, secret)),
-                Err(error) => history.unreadable.push((secret::number(secret), error)),
+                Err(error) => history.unreadable.push(error),
             }
         }
         unpacked.sort_by_key(|(stored, _)| stored.number);
@@ -289,31 +290,47 @@ impl History {
             let revision = migration::migrate(stored, &history.revisions);
             history.revisions.push(adapt(revision, secret));
         }
-        // The run that has stored it was interrupted before it changed anything.
-        history.revisions.pop_if(|last| last.is_inherited());
+        history.revisions.pop_if(|newest| is_left_over(newest));
         history
-    }
-
-    /// Returns the revisions that are newer than each unreadable one, the newest first.
-    fn newest_first(self) -> impl Iterator<Item = Revision> {
-        let unreadable = self.unreadable.iter().filter_map(|(number, _)| *number).max();
-        self.revisions.into_iter().rev().take_while(move |revision| Some(revision.number) > unreadable)
     }
 
     /// Returns the revisions, unless one is unreadable.
     fn complete(self) -> Result<Vec<Revision>> {
-        self.unreadable.into_iter().next().map_or(Ok(self.revisions), |(_, error)| Err(error))
+        self.unreadable.into_iter().next().map_or(Ok(self.revisions), Err)
     }
+}
+
+/// Unpacks the revisions among the Secrets of one release on demand, the newest first. A damaged one is `None`.
+pub(crate) fn newest_first<'a>(
+    secrets: impl IntoIterator<Item = &'a Manifest>,
+) -> impl Iterator<Item = Option<Revision>> {
+    let (parts, mut secrets): (Vec<_>, Vec<_>) = secrets.into_iter().partition(|it| secret::is_part(it));
+    secrets.sort_by_key(|it| secret::number(it));
+    let count = secrets.len();
+    let read = move |index: usize| {
+        let stored = secret::read(secrets[index], &parts).ok()?;
+        let needed = if migration::needs_earlier(&stored) { &secrets[..index] } else { &[] };
+        let earlier = History::read(needed.iter().chain(&parts).copied(), copied::relocate).revisions;
+        Some(copied::relocate(migration::migrate(stored, &earlier), secrets[index]))
+    };
+    let mut revisions = (0..count).rev().map(read).peekable();
+    revisions.next_if(|newest| newest.as_ref().is_some_and(is_left_over));
+    revisions
+}
+
+/// Whether the newest revision doesn't count, because the run that has stored it was interrupted before it changed anything.
+fn is_left_over(newest: &Revision) -> bool {
+    newest.is_inherited()
 }
 
 /// Returns the newest revision among the Secrets of one release, unless it is damaged.
 pub(crate) fn newest<'a>(secrets: impl IntoIterator<Item = &'a Manifest>) -> Option<Revision> {
-    History::read(secrets, copied::relocate).newest_first().next()
+    newest_first(secrets).next().flatten()
 }
 
 /// Returns the revision that a release should be like, among its Secrets. `None` while it is half changed.
 pub(crate) fn settled(secrets: &[Manifest]) -> Option<Revision> {
-    let mut revisions = History::read(secrets, copied::relocate).newest_first();
+    let mut revisions = newest_first(secrets).map_while(std::convert::identity);
     revisions.find(|it| it.status != RevisionStatus::Reverted).filter(|it| it.status == RevisionStatus::Succeeded)
 }
 
@@ -386,4 +403,42 @@ pub(crate) fn examples(statuses: &[RevisionStatus]) -> Vec<Revision> {
         copied_from: None,
     };
     (1..).zip(statuses).map(revision).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::RevisionStatus::{Reverted, Succeeded};
+    use super::*;
+
+    fn secrets(revisions: &[Revision]) -> Vec<Manifest> {
+        revisions.iter().map(|revision| manifest(secret::write("a", revision).unwrap().secret)).collect()
+    }
+
+    fn numbers(secrets: &[Manifest]) -> Vec<Option<u32>> {
+        newest_first(secrets).map(|revision| Some(revision?.number)).collect()
+    }
+
+    #[test]
+    fn the_newest_revision_has_the_highest_number_and_not_the_last_name() {
+        let mut secrets = secrets(&examples(&[[Succeeded; 9].as_slice(), &[Reverted]].concat()));
+        secrets.sort_by(|one, other| one.name.cmp(&other.name));
+        assert_eq!((newest(&secrets).unwrap().number, settled(&secrets).unwrap().number), (10, 9));
+    }
+
+    #[test]
+    fn an_older_revision_never_stands_in_for_a_damaged_one() {
+        let mut secrets = secrets(&examples(&[Succeeded, Succeeded, Reverted]));
+        secrets[1].object["data"] = Value::Null;
+        assert_eq!(numbers(&secrets), [Some(3), None, Some(1)]);
+        assert_eq!((settled(&secrets), newest(&secrets[..2])), (None, None));
+    }
+
+    #[test]
+    fn an_inherited_revision_counts_only_if_another_follows_it() {
+        let mut revisions = examples(&[Succeeded; 3]);
+        revisions[1].inherited = Some(Inherited { namespace: "default".to_owned(), left: Vec::new() });
+        let secrets = secrets(&revisions);
+        assert_eq!(numbers(&secrets), [Some(3), Some(2), Some(1)]);
+        assert_eq!(numbers(&secrets[..2]), [Some(1)]);
+    }
 }

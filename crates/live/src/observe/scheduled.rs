@@ -85,7 +85,8 @@ impl Release {
     ///
     /// # Errors
     /// If the release has no such backups, or the pod can't read them.
-    pub(crate) async fn scheduled_copies(&self) -> Result<Vec<ScheduledCopy>> {
+    #[doc(hidden)]
+    pub async fn scheduled_copies(&self) -> Result<Vec<ScheduledCopy>> {
         let cron_job = self.required_cron_job().await?;
         let listing = self.jobs().with_store(&cron_job, |store| async move { store.list().await }).await?;
         let others = listing.other_releases();
@@ -109,7 +110,8 @@ impl Release {
     ///
     /// # Errors
     /// If the release holds no backup with this name, or the store refuses.
-    pub(crate) async fn let_backup_go(&self, name: &str) -> Result<()> {
+    #[doc(hidden)]
+    pub async fn let_backup_go(&self, name: &str) -> Result<()> {
         let cron_job = self.required_cron_job().await?;
         self.jobs().with_store(&cron_job, |store| async move { store.let_go(name).await }).await
     }

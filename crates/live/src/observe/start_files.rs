@@ -6,7 +6,6 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::views::{ObjectExt as _, entries};
 
 use crate::connect::kubernetes::{ordinal, reference};

@@ -2,7 +2,6 @@
 
 use futures_util::future::{join_all, try_join_all};
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::ownership::tool;
 use rqchart::internal::parts::{ObjectRole, Roles, has_hook_annotation};
 use rqchart::internal::plan::inventory::{is_database, kinds};

@@ -5,7 +5,6 @@ use k8s_openapi::api::batch::v1::Job;
 use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{Parts, has_hook_annotation};
 use rqchart::internal::plan::inventory::{pod_selector, selector};
 use rqchart::internal::views::ObjectExt as _;

@@ -4,12 +4,10 @@ use std::cell::LazyCell;
 use std::collections::{BTreeSet, HashMap};
 
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::topology::Topology;
 
 use super::Stream;
 use super::read::name_template;
-use crate::objects::ManifestExt as _;
 use crate::objects::rqlite_cluster::is_cluster;
 use crate::objects::{self, duplicates};
 use crate::releases::parts::is_hook_among_namesakes;

@@ -11,7 +11,6 @@ use flate2::write::GzEncoder;
 use tar::{Archive, Builder, EntryType, Header};
 
 use super::{FOR_HELM, Role, Unused, embedded_file};
-use crate::chart::ChartExt as _;
 use crate::{Chart, Error};
 
 /// The most bytes that an archive may unpack to.

@@ -4,7 +4,6 @@ use rqchart_core::internal::{CUSTOM, CustomSchema, schema};
 use serde_json::Value;
 
 use super::{CUSTOM_SCHEMA, Chart, embedded_file};
-use crate::chart::ChartExt as _;
 use crate::{Error, values};
 
 impl Chart {
@@ -34,23 +33,21 @@ impl Chart {
         }
         Ok(schema)
     }
-}
 
-/// The methods of [`Chart`] about its own values, for rqchart's own crates.
-#[easy_ext::ext(ChartSchemaExt)]
-pub impl Chart {
     /// Returns the same in draft 7, for editors. It accepts a file that leaves required keys to another one.
     ///
     /// # Errors
     ///
     /// If the chart's own schema is invalid.
-    fn editor_schema(&self) -> Result<Value, Error> {
+    #[doc(hidden)]
+    pub fn editor_schema(&self) -> Result<Value, Error> {
         let schema = embedded_file("values.schema.json").and_then(|text| text.parse().ok());
         self.add_custom(schema.expect("the built-in chart has a schema"), true)
     }
 
     /// Parses [its own values](Chart::own_values).
-    fn own_defaults(&self) -> Value {
+    #[doc(hidden)]
+    pub fn own_defaults(&self) -> Value {
         values::file("", self.own_values().unwrap_or_default().as_bytes()).into_values()
     }
 }

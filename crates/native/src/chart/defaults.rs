@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use super::{Chart, ChartSchemaExt as _};
+use super::Chart;
 use crate::values::{self, Layer, secrets};
 
 /// All that gives a value which the user doesn't set. Exported sites and browsers store this for earlier versions.

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use rqchart_core::internal::CUSTOM;
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::diagnostic::{Code, Finding, Location, is_within};
 use serde_json::Value;
 

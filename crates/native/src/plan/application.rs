@@ -7,7 +7,6 @@ pub(crate) mod passwords;
 mod restrictions;
 mod waiting;
 
-use rqchart_core::internal::plan::LeaveOut as _;
 use rqchart_core::internal::plan::{Concern, Fate, ObjectChange, ObjectRef, Plan, SetRole};
 use rqchart_core::internal::{ApplicationSteps, PlannedHook, PlannedHooks};
 
@@ -15,7 +14,6 @@ use super::judge::generated_secrets;
 use super::read::ownership::is_same;
 use super::{Scope, differences, state};
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::hook::Hook;
 use crate::objects::uses;
 use crate::objects::views::{ObjectExt as _, PodView, entries, has_labels};

@@ -1,7 +1,7 @@
 //! Plans a change whose steps a person or a script runs. `rqchart plan` and the web page both call this.
 
 use rqchart_core::internal::diagnostic::printable_lines;
-use rqchart_core::internal::plan::{ChartChange, KubeContext, SetChart as _, StepExt as _};
+use rqchart_core::internal::plan::{ChartChange, KubeContext};
 use rqchart_core::internal::{PlannedSet, script_for_sets};
 use rqchart_core::plan::{Plan, Sources};
 use rqchart_core::release::KubeVersion;

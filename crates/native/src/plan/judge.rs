@@ -16,14 +16,12 @@ mod pruning;
 pub(super) mod releases;
 mod shared_backups;
 
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::internal::plan::{Concern, ConsequenceKind, Fate, ObjectChange, Remedy, quoted};
 
 use super::compare::Changes;
 use super::compare::fields::Changed;
 use super::read::inventory::{ONLY_LABELLED, delete_arguments};
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::ObjectExt as _;
 use crate::releases::running::is_database;
 use releases::ReleaseChange;

@@ -1,14 +1,12 @@
 //! Plans a change with hooks whose steps are printed. kubectl would run all hooks at once, so no command gives it one.
 
 use rqchart_core::internal::ApplicationSteps;
-use rqchart_core::internal::plan::LeaveOut as _;
 use rqchart_core::plan::{Action, ConsequenceKind, Fate, Plan, Source, Sources, Step};
 
 use super::Scope;
 use super::application::ApplicationChange;
 use super::read::owners::helm_release;
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::hook::Hook;
 use crate::objects::views::ObjectExt as _;
 use crate::releases::parts::has_application_workload;

@@ -6,7 +6,7 @@
 
 use std::fmt;
 
-use rqchart_core::internal::topology::{Topology, TopologyDetails};
+use rqchart_core::internal::topology::Topology;
 
 /// The key of the file in its ConfigMap.
 pub(crate) const FILE_NAME: &str = "cluster.env";
@@ -55,7 +55,7 @@ pub(crate) struct Recovery<'a> {
 impl<'a> ClusterEnv<'a> {
     pub(crate) fn from_topology(topology: &'a Topology) -> Self {
         let cluster = &topology.cluster;
-        let TopologyDetails { voters, readers, recovery, .. } = &**topology;
+        let Topology { voters, readers, recovery, .. } = topology;
         Self {
             seeds: cluster.seeds,
             voters: cluster.voters,

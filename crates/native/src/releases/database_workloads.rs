@@ -5,7 +5,6 @@ use rqchart_core::internal::plan::HasKind as _;
 
 use super::running::{is_database, scripts_of};
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt as _, PodView};
 
 pub(super) const COMPONENT: &str = "app.kubernetes.io/component";

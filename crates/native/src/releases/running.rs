@@ -5,7 +5,6 @@ use rqchart_core::internal::plan::is_rqlite_image;
 use rqchart_core::internal::topology::OPTIONAL_APIS;
 
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::release_namespace;
 use crate::objects::views::ObjectExt as _;
 

@@ -9,7 +9,6 @@ use super::database_workloads::database_workload;
 use super::members::Members;
 use super::rendered_release::RenderedRelease;
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt as _, PodView, Selector, entries, has_labels, list, text};
 use crate::objects::workloads::{ADDED_TO_PODS, Workloads};
 use crate::objects::{named_objects, used_objects, visit};

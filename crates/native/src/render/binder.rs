@@ -67,7 +67,6 @@ fn with_pod(mut job: Value, name: &str, mut pod: Value) -> Option<Value> {
 
 #[cfg(test)]
 mod tests {
-    use crate::objects::ManifestExt as _;
     use crate::plan::{PlanVerdict, Sources, plan};
     use crate::{Manifest, Target, render};
 

@@ -21,7 +21,6 @@ use std::cell::LazyCell;
 use std::sync::Arc;
 
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::{CUSTOM, CustomSchema};
 use serde_json::{Value, json};
 

@@ -9,7 +9,6 @@ mod operations;
 
 use std::collections::HashMap;
 
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::diagnostic::{Code, Correction, Finding, closest};
 use rqchart_core::settings::Patch;
 use rqchart_core::topology::Topology;

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use rqchart::Renderer;
-use rqchart::internal::chart::{ChangedDefault, ChartDefaults, ChartExt as _};
+use rqchart::internal::chart::{ChangedDefault, ChartDefaults};
 use rqchart::internal::{KeyComments, chart::archive, input, key_comments, link};
 use rqchart_core::internal::CUSTOM;
 use schemars::JsonSchema;

@@ -1,7 +1,6 @@
 //! Plans for changes of manifests, and the running release that they are for.
 
 use rqchart::Manifest;
-use rqchart::internal::chart::ChartExt as _;
 use rqchart::internal::plan::{Comparison, RunningRelease};
 use rqchart::internal::{import, objects, plan};
 use rqchart_core::diagnostic::Finding;

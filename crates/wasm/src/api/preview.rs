@@ -8,7 +8,7 @@ use rqchart::values::{Layer, Merged};
 use rqchart::{Document, Manifest, Operation, Rendered, Renderer};
 use rqchart_core::diagnostic::{self, Code, Correction, Finding, Severity};
 use rqchart_core::internal::CUSTOM;
-use rqchart_core::internal::diagnostic::{Blocker, FindingExt as _};
+use rqchart_core::internal::diagnostic::Blocker;
 use rqchart_core::internal::features::{self, Line};
 use rqchart_core::internal::is_entrance;
 use rqchart_core::internal::rules::exposes_database;

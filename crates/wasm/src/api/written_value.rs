@@ -3,7 +3,6 @@
 use rqchart::Document;
 use rqchart::internal::objects;
 use rqchart_core::internal::CUSTOM;
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::diagnostic::{Finding, pointer};
 use serde_json::Value;
 

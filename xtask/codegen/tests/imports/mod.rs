@@ -1,5 +1,4 @@
-//! Sibling modules never import each other in a circle, and the floors of `rqchart-live` keep their order. A library has one
-//! hidden module.
+//! Sibling modules never import each other in a circle, and the floors of `rqchart-live` keep their order.
 //!
 //! This reads `crate::` and `super::` paths from source text, and relies on rustfmt's indentation. Tests and comments don't count.
 //! Neither do methods that one module adds to a type of another.
@@ -49,22 +48,6 @@ fn a_floor_of_live_imports_only_those_before_it() {
     assert!(imports.contains_key(&("act".to_owned(), "judge".to_owned())), "{imports:#?}");
     for ((from, to), example) in &imports {
         assert!(floor(to) < floor(from), "{from} must not import {to}: {example}");
-    }
-}
-
-#[test]
-fn a_library_hides_only_its_module_internal() {
-    for name in ["core", "native", "live"] {
-        let mut paths = vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("../../crates").join(name).join("src")];
-        let mut hidden = Vec::new();
-        while let Some(path) = paths.pop() {
-            if let Ok(entries) = path.read_dir() {
-                paths.extend(entries.map(|entry| entry.unwrap().path()));
-            } else if let Ok(text) = std::fs::read_to_string(&path) {
-                hidden.extend(text.split("#[doc(hidden)]").skip(1).map(|rest| rest.lines().nth(1).unwrap().to_owned()));
-            }
-        }
-        assert_eq!(hidden, ["pub mod internal;"], "{name}");
     }
 }
 

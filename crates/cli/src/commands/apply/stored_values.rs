@@ -2,7 +2,7 @@
 
 use rqchart::internal::chart::presets;
 use rqchart::values;
-use rqchart_live::internal::{Presets, RevisionExt as _};
+use rqchart_live::internal::Presets;
 use rqchart_live::{Cluster, RevisionStatus};
 use serde_json::{Value, json};
 

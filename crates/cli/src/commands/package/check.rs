@@ -1,6 +1,5 @@
 //! Checks a chart before it is packed.
 
-use rqchart::internal::RendererExt as _;
 use rqchart::internal::chart::NamedChart;
 use rqchart::internal::input;
 use rqchart::{Chart, Finding, Input, Operation, Rendered, Target, values};

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use clap::Args;
 use rqchart_core::settings::Username;
-use rqchart_live::internal::{ReleaseExt as _, UserEdit, UsersChange};
+use rqchart_live::internal::{UserEdit, UsersChange};
 
 use super::{read_passwords, read_users, warn_of_open_access};
 use crate::failure::Failure;

@@ -4,7 +4,6 @@ use serde_json::{Map, json};
 
 use crate::manual::MANUAL;
 use crate::opt_outs::ONE_WAY_NODE_TLS;
-use crate::plan::ObjectChangeExt as _;
 use crate::plan::draft::{Draft, Method, Phase};
 use crate::plan::model::action::{Action, Condition};
 use crate::plan::model::change::{Fate, ObjectChange};

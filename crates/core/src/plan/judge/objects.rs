@@ -1,6 +1,5 @@
 //! Rules about objects that are not StatefulSets.
 
-use crate::plan::ObjectChangeExt as _;
 use crate::plan::draft::{Draft, Phase};
 use crate::plan::model::action::Action;
 use crate::plan::model::change::{Fate, Hazard, ObjectChange};

@@ -1,6 +1,5 @@
 //! What it means that Kubernetes refuses to change a field of a StatefulSet.
 
-use crate::plan::FieldChangeExt as _;
 use crate::plan::model::change::{FieldChange, ObjectChange};
 use crate::plan::model::field::{ChangedField, ClaimField};
 use crate::plan::model::state::{DATABASE, Set};

@@ -6,7 +6,6 @@ use serde_json::{Value, json};
 
 use super::joining::pods_before_apply;
 use super::refused::{kept_disks, replaces_disks};
-use crate::plan::ObjectChangeExt as _;
 use crate::plan::draft::{Draft, Method, Phase};
 use crate::plan::model::action::{Action, Condition};
 use crate::plan::model::change::{Fate, ObjectChange};

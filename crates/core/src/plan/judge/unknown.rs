@@ -1,7 +1,6 @@
 //! Rules about changes whose consequences the plan can't see. It must not call them safe.
 
 use crate::plan::HasKind as _;
-use crate::plan::ObjectChangeExt as _;
 use crate::plan::draft::Draft;
 use crate::plan::model::change::{Fate, ObjectChange};
 use crate::plan::model::consequence::ConsequenceKind;

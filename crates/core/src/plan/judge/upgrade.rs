@@ -117,8 +117,6 @@ fn upgrade_others(draft: &mut Draft<'_>, actions: Vec<Action>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::plan::FieldChangeExt as _;
-    use crate::plan::ObjectChangeExt as _;
     use crate::plan::model::field::{ChangedField, PodField};
     use crate::plan::{Context, Fate, FieldChange, ObjectChange, ObjectRef, Source, Sources, State, plan};
 

@@ -5,7 +5,6 @@ use serde_json::{Value, json};
 use super::joining::{join_problem, pods_before_apply};
 use super::refused::{RefusedField, is_claim, is_database_claim, kept_disks};
 use crate::capacity::volume::{REPAIR_COPIES, usable};
-use crate::plan::FieldChangeExt as _;
 use crate::plan::draft::{Draft, Method, Phase};
 use crate::plan::model::action::{Action, Condition};
 use crate::plan::model::change::FieldChange;

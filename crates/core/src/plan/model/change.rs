@@ -153,54 +153,59 @@ impl ObjectChange {
     pub(crate) fn holds_data(&self) -> bool {
         matches!(self.known_kind(), "PersistentVolumeClaim" | "PersistentVolume")
     }
-}
 
-/// The methods of [`ObjectChange`] for rqchart's own crates.
-#[easy_ext::ext(ObjectChangeExt)]
-pub impl ObjectChange {
     /// Whether the object belongs to the application.
-    fn is_application(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_application(&self) -> bool {
         self.role.is_some_and(ObjectRole::is_application)
     }
 
     /// Returns what each of its [`fields`](ObjectChange::fields) is.
-    fn changed_fields(&self) -> impl Iterator<Item = ChangedField> {
+    #[doc(hidden)]
+    pub fn changed_fields(&self) -> impl Iterator<Item = ChangedField> {
         self.fields.iter().map(FieldChange::field)
     }
 
     /// Whether a field changes that passes a test.
-    fn touches(&self, test: impl Fn(&ChangedField) -> bool) -> bool {
+    #[doc(hidden)]
+    pub fn touches(&self, test: impl Fn(&ChangedField) -> bool) -> bool {
         self.changed_fields().any(|field| test(&field))
     }
 
     /// Whether all fields that change pass a test.
-    fn touches_only(&self, test: impl Fn(&ChangedField) -> bool) -> bool {
+    #[doc(hidden)]
+    pub fn touches_only(&self, test: impl Fn(&ChangedField) -> bool) -> bool {
         self.changed_fields().all(|field| test(&field))
     }
 
     /// Whether the number of pods is all that changes.
-    fn is_only_scaled(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_only_scaled(&self) -> bool {
         matches!(&self.fields[..], [change] if matches!(change.field(), ChangedField::Replicas { .. }))
     }
 
     /// Creates a change without fields.
-    fn new(object: ObjectRef, role: Option<ObjectRole>, change: Fate) -> Self {
+    #[doc(hidden)]
+    pub fn new(object: ObjectRef, role: Option<ObjectRole>, change: Fate) -> Self {
         let ObjectRef { kind, group, namespace, name } = object;
         Self { kind, group, namespace, name, change, fields: Vec::new(), stopped_at: None, hazards: Vec::new(), role }
     }
 
     /// Returns what the object is for.
-    fn role(&self) -> Option<ObjectRole> {
+    #[doc(hidden)]
+    pub fn role(&self) -> Option<ObjectRole> {
         self.role
     }
 
     /// Returns what the change breaks.
-    fn hazards(&self) -> &[Hazard] {
+    #[doc(hidden)]
+    pub fn hazards(&self) -> &[Hazard] {
         &self.hazards
     }
 
     /// Adds to what the change breaks.
-    fn add_hazards(&mut self, hazards: impl IntoIterator<Item = Hazard>) {
+    #[doc(hidden)]
+    pub fn add_hazards(&mut self, hazards: impl IntoIterator<Item = Hazard>) {
         self.hazards.extend(hazards);
     }
 }
@@ -211,11 +216,10 @@ impl HasKind for ObjectChange {
     }
 }
 
-/// The methods of [`FieldChange`] for rqchart's own crates.
-#[easy_ext::ext(FieldChangeExt)]
-pub impl FieldChange {
+impl FieldChange {
     /// Creates a change that Kubernetes accepts.
-    fn new(field: ChangedField, path: &str, from: Option<&str>, to: Option<&str>) -> Self {
+    #[doc(hidden)]
+    pub fn new(field: ChangedField, path: &str, from: Option<&str>, to: Option<&str>) -> Self {
         Self {
             path: path.to_owned(),
             from: from.map(str::to_owned),
@@ -229,19 +233,22 @@ pub impl FieldChange {
     }
 
     /// Marks the change as refused by Kubernetes.
-    #[allow(clippy::return_self_not_must_use, reason = "easy-ext would copy `must_use` to the impl")]
-    fn refused(mut self) -> Self {
+    #[must_use]
+    #[doc(hidden)]
+    pub fn refused(mut self) -> Self {
         self.refused = true;
         self
     }
 
     /// Returns what the field is.
-    fn field(&self) -> ChangedField {
+    #[doc(hidden)]
+    pub fn field(&self) -> ChangedField {
         self.field.clone()
     }
 
     /// Says which existing PVCs have the new value of a claim template: the ordinals of their pods, and whether that is all.
-    fn set_fitting(&mut self, pods: Vec<u32>, are_all: bool) {
+    #[doc(hidden)]
+    pub fn set_fitting(&mut self, pods: Vec<u32>, are_all: bool) {
         self.fitting_pods = pods;
         self.fits_claims = are_all;
     }

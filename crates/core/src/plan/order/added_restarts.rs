@@ -1,14 +1,12 @@
 //! Restarts that no difference of the manifests asks for. Only `rqchart-live` can see their cause, inside the pods.
 
-use crate::plan::StepExt as _;
 use crate::plan::{Consequence, ConsequenceKind, KubeContext, Plan, Restart, Set, Step};
 use crate::quorum::tolerated_losses;
 
-/// Adds restarts to a finished plan.
-#[easy_ext::ext(AddRestarts)]
-pub impl Plan {
+impl Plan {
     /// Adds last steps that restart some pods one after the other. `reason` follows "because".
-    fn add_restarts(&mut self, set: &Set, ordinals: &[u32], reason: &str) {
+    #[doc(hidden)]
+    pub fn add_restarts(&mut self, set: &Set, ordinals: &[u32], reason: &str) {
         let pods: Vec<_> = ordinals.iter().map(|ordinal| set.pod(*ordinal)).collect();
         let (id, writes) = match (ordinals.iter().any(|ordinal| set.votes(*ordinal)), tolerated_losses(set.voting())) {
             (false, _) => (ConsequenceKind::RollingRestart, ""),

@@ -3,7 +3,6 @@
 use std::cmp::Reverse;
 
 use super::late_deletions;
-use crate::plan::StepExt as _;
 use crate::plan::model::role::ObjectRole;
 use crate::plan::{
     Action, Concern, Condition, Consequence, ConsequenceKind, Fate, KubeContext, ObjectRef, Plan, Set, Step,
@@ -236,21 +235,19 @@ pub(super) fn step(text: String, action: Action) -> Step {
     step
 }
 
-/// Creates the step that waits for an application.
-#[easy_ext::ext(WaitForWorkloads)]
-pub impl Step {
+impl Step {
     /// Creates a step that waits for workloads of the application.
-    fn wait_for_workloads(workloads: Vec<ObjectRef>) -> Self {
+    #[doc(hidden)]
+    pub fn wait_for_workloads(workloads: Vec<ObjectRef>) -> Self {
         let names: Vec<_> = workloads.iter().map(ToString::to_string).collect();
         step(format!("Wait for {}", names.join(", ")), Condition::WorkloadsReady { workloads }.wait())
     }
 }
 
-/// Takes objects out of a finished plan.
-#[easy_ext::ext(LeaveOut)]
-pub impl Plan {
+impl Plan {
     /// Keeps the steps that apply manifests from some objects.
-    fn leave_out(&mut self, objects: &[ObjectRef]) {
+    #[doc(hidden)]
+    pub fn leave_out(&mut self, objects: &[ObjectRef]) {
         for step in &mut self.steps {
             for action in &mut step.actions {
                 if let Action::Apply { except, .. } = action {

@@ -2,11 +2,10 @@
 
 use crate::plan::{BUILT_IN_CHART, ChartChange, Consequence, ConsequenceKind, Plan, Step};
 
-/// Tells a finished plan about its charts.
-#[easy_ext::ext(SetChart)]
-pub impl Plan {
+impl Plan {
     /// Records a change of the chart. A return to the built-in one needs a confirmation, because a lost line of the values causes that.
-    fn set_chart(&mut self, chart: Option<ChartChange>) {
+    #[doc(hidden)]
+    pub fn set_chart(&mut self, chart: Option<ChartChange>) {
         let id = ConsequenceKind::ApplicationRemoved;
         let is_new = !self.objects.is_empty() && self.consequences.iter().all(|it| it.id != id);
         let dropped = chart.as_ref().filter(|it| is_new && it.to == BUILT_IN_CHART);

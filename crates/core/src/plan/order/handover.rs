@@ -1,9 +1,6 @@
 //! Replaces Deployments without a gap: a temporary Deployment serves while the old one is deleted and the new one starts.
 
 use super::application::step;
-use crate::plan::LeaveOut as _;
-use crate::plan::StepExt as _;
-use crate::plan::WaitForWorkloads as _;
 use crate::plan::{Action, Fate, KubeContext, ObjectRef, Plan, Step};
 
 /// The objects that take part in such a replacement.

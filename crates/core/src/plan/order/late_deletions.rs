@@ -1,19 +1,17 @@
 //! Moves the deletion of objects that old pods need behind the step that replaces these pods. An old pod can't start again without them.
 
 use crate::plan::HasKind as _;
-use crate::plan::StepExt as _;
 use crate::plan::{Action, Fate, KubeContext, ObjectChange, ObjectRef, Plan, Step};
 
 /// Other kinds can be in the way of new pods, as a NetworkPolicy or a ResourceQuota can.
 const USED_BY_PODS: [&str; 7] =
     ["ConfigMap", "Secret", "ServiceAccount", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"];
 
-/// Adds a wait to a finished plan.
-#[easy_ext::ext(AddRollout)]
-pub impl Plan {
+impl Plan {
     /// Adds a last step that restarts pods or waits for that. The objects that pods may use are deleted after it, and so are
     /// the `renamed` workloads.
-    fn add_rollout(&mut self, step: Step, renamed: &[ObjectRef]) {
+    #[doc(hidden)]
+    pub fn add_rollout(&mut self, step: Step, renamed: &[ObjectRef]) {
         let deletions = take(&mut self.steps, &self.objects, renamed);
         self.steps.push(step);
         self.steps.extend(as_step(deletions));

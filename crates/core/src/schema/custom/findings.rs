@@ -5,7 +5,6 @@ use jsonschema::error::ValidationErrorKind as Kind;
 use serde_json::Value;
 
 use super::CUSTOM;
-use crate::diagnostic::FindingExt as _;
 use crate::diagnostic::{Code, Correction, Finding, closest, dotted, pointer};
 use crate::schema::findings::{properties, type_in_words, types};
 

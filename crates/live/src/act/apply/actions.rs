@@ -13,7 +13,6 @@ use k8s_openapi::Resource;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Service;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::plan::inventory::api_version;
 use rqchart::internal::plan::scripts_of;
 use rqchart::internal::views::ObjectExt as _;

@@ -3,7 +3,6 @@
 
 use futures_util::FutureExt as _;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::Hook;
 use rqchart_core::plan::{Action, ObjectRef};
 

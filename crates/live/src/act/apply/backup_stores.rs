@@ -2,7 +2,6 @@
 
 use k8s_openapi::api::batch::v1::CronJob;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::is_backup_job;
 use rqchart::internal::views::{ContainerView, ObjectExt as _, PodView, has_labels};
 use rqchart_core::internal::plan::HasKind as _;
@@ -28,7 +27,8 @@ impl Cluster {
     /// neither adds nor deletes a backup. Without `change`, each store counts as new.
     ///
     /// A volume and the store of `backup.automatic` aren't tested. Their results name the command that shows whether they work.
-    pub(crate) async fn check_backup_stores(&self, desired: &Desired, change: Option<&Change>) -> Vec<StoreCheck> {
+    #[doc(hidden)]
+    pub async fn check_backup_stores(&self, desired: &Desired, change: Option<&Change>) -> Vec<StoreCheck> {
         let is_changed = |store: fn(&[Manifest]) -> Option<(&Manifest, Value)>| {
             let (object, new) = store(&desired.objects)?;
             let is_same = change.is_some_and(|change| {

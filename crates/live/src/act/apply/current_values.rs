@@ -2,18 +2,13 @@
 
 mod application;
 
-use rqchart::internal::ApplicationExt as _;
-use rqchart::internal::chart::ChartExt as _;
 use rqchart::internal::import::manifests::convert;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::ownership::Standing;
 use rqchart::internal::parts::ObjectRole;
 use rqchart::internal::plan::{as_applied, plan_direct, state};
 use rqchart::internal::yaml_document;
 use rqchart::{Application, Chart, Manifest, Target, render};
 use rqchart_core::internal::diagnostic::is_within;
-use rqchart_core::internal::plan::FieldChangeExt as _;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::internal::plan::{Fate, ObjectChange, SetRole};
 use rqchart_core::release::KubeVersion;
 use serde_json::Value;
@@ -85,7 +80,8 @@ impl Cluster {
     ///
     /// # Errors
     /// If the release has no revision.
-    pub(crate) async fn current_application(&self, release: &str) -> Result<CurrentValues> {
+    #[doc(hidden)]
+    pub async fn current_application(&self, release: &str) -> Result<CurrentValues> {
         let history = self.own_history(release).await?;
         let Some(revision) = applied_application(&history).or(applied_revisions(&history).next_back()) else {
             let namespace = self.namespace();
@@ -105,7 +101,8 @@ impl Cluster {
     ///
     /// # Errors
     /// If there is no such release, or no values were found that render its objects.
-    pub(crate) async fn current_values(&self, release: &str) -> Result<CurrentValues> {
+    #[doc(hidden)]
+    pub async fn current_values(&self, release: &str) -> Result<CurrentValues> {
         let mut history = self.own_history(release).await?;
         let commands = self.commands(release);
         let (applied, version) = (applied_by(&history), self.version().await?);

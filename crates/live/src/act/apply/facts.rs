@@ -41,7 +41,8 @@ impl Cluster {
     ///
     /// Read the stored values from it, and then call [`deploy_with`](Self::deploy_with) on it. The plan under the lock asks again.
     /// These requests also open the connections that the later ones need.
-    pub(crate) async fn read_ahead_for(&self, release: &str) -> Self {
+    #[doc(hidden)]
+    pub async fn read_ahead_for(&self, release: &str) -> Self {
         let stage = self.stage();
         if DnsLabel::new(release).is_some() {
             _ = tokio::join!(

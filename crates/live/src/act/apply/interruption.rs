@@ -15,7 +15,8 @@ impl Cluster {
     ///
     /// # Errors
     /// If the lock is lost, or the revisions can't be read.
-    pub(crate) async fn end_interrupted_wait(&self, release: &str) -> Result<Option<String>> {
+    #[doc(hidden)]
+    pub async fn end_interrupted_wait(&self, release: &str) -> Result<Option<String>> {
         let work = async {
             let mut earlier = self.own_history(release).await?;
             let Some(revision) = earlier.pop().filter(Revision::is_at_application) else { return Ok(None) };

@@ -4,7 +4,6 @@
 
 use k8s_openapi::api::networking::v1::NetworkPolicy;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::topology::HTTP_PORT;
 use serde_json::Value;

@@ -14,7 +14,8 @@ impl Cluster {
     ///
     /// # Errors
     /// If the revisions can't be read.
-    pub(crate) async fn unfinished(&self, desired: &Desired) -> Result<Option<Unfinished>> {
+    #[doc(hidden)]
+    pub async fn unfinished(&self, desired: &Desired) -> Result<Option<Unfinished>> {
         let history = self.own_history(&desired.release).await?;
         let Some((unfinished, last)) = Unfinished::find(&history, desired).zip(history.last()) else { return Ok(None) };
         let objects = last.objects();

@@ -4,7 +4,6 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use rqchart::Manifest;
 use rqchart::internal::plan::differences;
 use rqchart::internal::views::{ObjectExt as _, ObjectView};
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Fate, ObjectChange};
 
 use super::run::Run;

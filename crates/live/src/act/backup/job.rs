@@ -27,7 +27,8 @@ impl Release {
     ///
     /// # Errors
     /// If the release has no such job or is paused, another one runs, or it fails.
-    pub(crate) async fn run_backup_job(&self, show: impl Fn(&str)) -> Result<()> {
+    #[doc(hidden)]
+    pub async fn run_backup_job(&self, show: impl Fn(&str)) -> Result<()> {
         let cron_job = self.required_cron_job().await?;
         self.check_not_stopped().await?;
         let is_own = |job: &&Manifest| has_owner(job, &cron_job) && job.label(TEST_LABEL).is_none();

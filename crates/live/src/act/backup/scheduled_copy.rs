@@ -26,7 +26,8 @@ impl Release {
     ///
     /// # Errors
     /// If the file exists, or the backup is missing, damaged, or encrypted with another key.
-    pub(crate) async fn save_scheduled_copy(&self, copy: Option<&str>, file: &Path) -> Result<SavedCopy> {
+    #[doc(hidden)]
+    pub async fn save_scheduled_copy(&self, copy: Option<&str>, file: &Path) -> Result<SavedCopy> {
         let part = new_part(file)?;
         let cron_job = self.required_cron_job().await?;
         let Fetched { name, file: checked, content, held } =

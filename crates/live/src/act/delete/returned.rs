@@ -1,7 +1,6 @@
 //! Keeps a deletion away from the objects that Helm, Argo CD or Flux manages now.
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{ObjectRole, Roles, has_hook_annotation};
 
 use crate::observe::inventory::{Inventory, is_same};

@@ -59,7 +59,8 @@ impl Release {
     ///
     /// # Errors
     /// If clients go on writing, or no pod is known to have the right rows. The Services are open then.
-    pub(crate) async fn back_up_for_restore(&self, file: &Path) -> Result<Content> {
+    #[doc(hidden)]
+    pub async fn back_up_for_restore(&self, file: &Path) -> Result<Content> {
         new_part(file)?; // before any client is locked out
         let work = async {
             // `helm upgrade` would fail for a closed Service, or open it.
@@ -84,7 +85,8 @@ impl Release {
     }
 
     /// Fails if clients have changed the database since a backup, and saves it beside that file. It holds if no pod has data.
-    pub(crate) async fn check_unchanged(&self, file: &Path) -> Result<()> {
+    #[doc(hidden)]
+    pub async fn check_unchanged(&self, file: &Path) -> Result<()> {
         let backup = Content::read(file, &file.to_string_lossy(), true).await?;
         self.position_if_unchanged(&backup, self.backup_index(file).await?, file).await.map(drop)
     }
@@ -93,7 +95,8 @@ impl Release {
     ///
     /// # Errors
     /// As for a restore. Also if clients have changed the database since that backup.
-    pub(crate) async fn restore_if_unchanged(&self, file: &Path) -> Result<()> {
+    #[doc(hidden)]
+    pub async fn restore_if_unchanged(&self, file: &Path) -> Result<()> {
         let restore = self.prepare_load(Source::File(file)).await?;
         self.check_scripts().await?;
         let work = async {

@@ -85,7 +85,8 @@ impl Release {
     ///
     /// # Errors
     /// If no pod answers. Input without dot commands also needs a leader.
-    pub(crate) async fn sql_endpoint(&self, input: SqlInput) -> Result<PodEndpoint> {
+    #[doc(hidden)]
+    pub async fn sql_endpoint(&self, input: SqlInput) -> Result<PodEndpoint> {
         let (mut node, seen) = Box::pin(self.node_for_shell(!input.is_console())).await?;
         if input.is_console() {
             self.name_user(&node);

@@ -9,13 +9,11 @@ pub(super) mod reminders;
 use std::path::PathBuf;
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{Hook, Parts, PasswordChange};
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::ApplicationSteps;
 use rqchart_core::internal::kinds::install_rank;
 use rqchart_core::internal::plan::HasKind as _;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Fate, ObjectChange, ObjectRef, Plan};
 
 use super::Request;

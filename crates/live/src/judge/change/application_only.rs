@@ -1,7 +1,6 @@
 //! Decides whether a run changes only the application. Such a run is planned without the database, so its health stops nothing.
 
 use rqchart::internal::parts::Parts;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Fate, ObjectChange, Plan};
 
 use super::differences::BROKEN;

@@ -5,7 +5,6 @@
 use std::path::Path;
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::is_backup_job;
 use rqchart::internal::{restored_object, uploaders};
 use rqchart_core::plan::{Action, Condition, Plan};

@@ -1,6 +1,5 @@
 //! What a change does to the release's own chart. Its plan only says that some objects are no longer rendered.
 
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::yaml_string;
 use rqchart::{Manifest, Target, render};
 use rqchart_core::internal::plan::BUILT_IN_CHART;

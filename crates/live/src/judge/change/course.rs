@@ -1,6 +1,5 @@
 //! Decides once what a run does to the database. All later decisions and the journal follow from that.
 
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Fate, ObjectRef, Plan};
 
 use super::differences::BROKEN;

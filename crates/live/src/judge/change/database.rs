@@ -1,6 +1,5 @@
 //! Makes the first part of a run from its course: the steps of the database.
 
-use rqchart_core::internal::plan::LeaveOut as _;
 use rqchart_core::plan::{ObjectRef, Plan};
 
 use super::course::Course;

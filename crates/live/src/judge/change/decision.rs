@@ -7,8 +7,6 @@ use rqchart::internal::ownership::tool_title;
 use rqchart::internal::parts::has_application_workload;
 use rqchart::internal::plan::as_applied;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
-use rqchart_core::internal::plan::WaitForWorkloads as _;
 use rqchart_core::plan::{Action, ConsequenceKind, Fate, ObjectChange, Plan, Step};
 use serde_json::Value;
 
@@ -143,7 +141,8 @@ impl Change {
     }
 
     /// Says whether the application is installed or upgraded, because that decides which hooks run.
-    pub(crate) fn describe_application(&self) -> Option<String> {
+    #[doc(hidden)]
+    pub fn describe_application(&self) -> Option<String> {
         let Desired { objects, hooks, intent, .. } = &self.desired;
         let record = &self.application.record;
         let has_application = has_application_workload(objects) || !hooks.is_empty();
@@ -162,7 +161,8 @@ impl Change {
     }
 
     /// Names the desired objects that belong to a tool which doesn't manage the database.
-    pub(crate) fn describe_other_tool(&self) -> Option<String> {
+    #[doc(hidden)]
+    pub fn describe_other_tool(&self) -> Option<String> {
         const MAX_NAMES: usize = 5;
         let is_desired = |live: &Manifest| self.desired.objects.iter().any(|new| is_same(new, live));
         let foreign = self.found.foreign.iter().map(|(live, _)| live);
@@ -199,16 +199,19 @@ impl Change {
     }
 
     /// Returns the failed preflight checks that the options allow.
-    pub(crate) fn allowed_obstacles(&self) -> &[Obstacle] {
+    #[doc(hidden)]
+    pub fn allowed_obstacles(&self) -> &[Obstacle] {
         &self.allowed
     }
 
-    pub(crate) fn unchanged_database(&self) -> Option<&Release> {
+    #[doc(hidden)]
+    pub fn unchanged_database(&self) -> Option<&Release> {
         self.unchanged_database.as_ref()
     }
 
     /// Returns the generated Secrets that it creates.
-    pub(crate) fn new_secrets(&self) -> &[GeneratedSecret] {
+    #[doc(hidden)]
+    pub fn new_secrets(&self) -> &[GeneratedSecret] {
         &self.new_secrets
     }
 

@@ -1,6 +1,5 @@
 //! The desired state of a release: rendered manifests, or those of an earlier revision.
 
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::take_hooks;
 use rqchart::values::{Layer, merge};
 use rqchart::{Application, Findings, Input, Manifest, Manifests, Operation, Rendered, Renderer, Target};
@@ -89,7 +88,8 @@ impl Desired {
     }
 
     /// Takes the result of rendering some layers of values.
-    pub(crate) fn from_rendered(
+    #[doc(hidden)]
+    pub fn from_rendered(
         release: &str,
         mut rendered: Rendered,
         renderer: &Renderer,
@@ -173,20 +173,23 @@ impl Desired {
 
     /// Says how a shell gets the same manifests, for the steps of another [owner](crate::Owner).
     #[must_use]
-    pub(crate) fn with_source(self, source: Source) -> Self {
+    #[doc(hidden)]
+    pub fn with_source(self, source: Source) -> Self {
         Self { source, ..self }
     }
 
     /// Records where its own chart came from, as the key `chart` would say it. A later warning shows that line.
     #[must_use]
-    pub(crate) fn with_chart_source(mut self, source: &str) -> Self {
+    #[doc(hidden)]
+    pub fn with_chart_source(mut self, source: &str) -> Self {
         self.chart.iter_mut().for_each(|chart| chart.source = Some(source.to_owned()));
         self
     }
 
     /// Records which presets are among its values. A later warning names them.
     #[must_use]
-    pub(crate) fn with_presets(self, presets: Presets) -> Self {
+    #[doc(hidden)]
+    pub fn with_presets(self, presets: Presets) -> Self {
         Self { presets, ..self }
     }
 
@@ -216,7 +219,8 @@ impl Desired {
     }
 
     /// Returns a line for each feature of the release. It is empty for an earlier revision.
-    pub(crate) fn features(&self) -> &[Line] {
+    #[doc(hidden)]
+    pub fn features(&self) -> &[Line] {
         &self.features
     }
 }

@@ -1,9 +1,7 @@
 //! Questions about the differences in a plan that several decisions ask.
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::ObjectRole;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::internal::{ChangedField, PodField};
 use rqchart_core::plan::{ConsequenceKind, Fate, ObjectChange, Plan, Step};
 

@@ -5,11 +5,8 @@
 
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::views::ObjectExt;
-use rqchart_core::internal::plan::AddRollout as _;
 use rqchart_core::internal::plan::HasKind as _;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::internal::{ChangedField, ClaimField, PodField};
 use rqchart_core::plan::{Action, Condition, Consequence, ConsequenceKind, Fate, ObjectChange, Plan, PlanVerdict};
 use serde_json::Value;

@@ -1,7 +1,6 @@
 //! Makes the state that a rollback or a revert leads to from earlier revisions.
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::Parts;
 use rqchart::internal::plan::differences;
 use serde_json::Value;

@@ -4,8 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use rqchart::internal::ApplicationExt as _;
-use rqchart::internal::objects::{APPLICATION_LABEL, ManifestExt as _};
+use rqchart::internal::objects::APPLICATION_LABEL;
 use rqchart::internal::ownership::tool_title;
 use rqchart::internal::parts::{Parts, has_application_workload, is_workload};
 use rqchart::internal::plan::{as_applied, differences, without_server};

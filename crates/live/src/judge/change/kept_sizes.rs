@@ -3,7 +3,6 @@
 use std::fmt;
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{ObjectRole, Roles};
 use rqchart::internal::views::{ObjectExt as _, ObjectView, millis};
 use rqchart_core::internal::plan::HasKind as _;

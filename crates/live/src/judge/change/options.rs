@@ -48,7 +48,8 @@ impl ApplyOptions {
 
     /// Sets the backup that the release starts from. The run that gets these options loads it before it lets clients in.
     #[must_use]
-    pub(crate) fn with_first_copy(self, copy: FirstCopy) -> Self {
+    #[doc(hidden)]
+    pub fn with_first_copy(self, copy: FirstCopy) -> Self {
         Self { first_copy: Some(copy).filter(|copy| !copy.was_loaded), ..self }
     }
 

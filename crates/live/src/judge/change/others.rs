@@ -5,7 +5,6 @@ use rqchart::internal::ownership::Standing;
 use rqchart::internal::parts::{has_hook_annotation, take_old_hooks};
 use rqchart::internal::plan::differences;
 use rqchart_core::internal::ChangedField;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 
 use super::desired::Desired;
 use crate::observe::inventory::{Inventory, is_same};

@@ -3,11 +3,8 @@
 use std::collections::BTreeSet;
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::ChangedField;
-use rqchart_core::internal::plan::AddRestarts as _;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Action, Plan};
 
 use crate::connect::kubernetes::ordinal;

@@ -4,7 +4,6 @@ use rqchart::Manifest;
 use rqchart::internal::parts::Parts;
 use rqchart::internal::plan::inventory::is_claim_of;
 use rqchart::internal::plan::{Options, Scope, plan_with};
-use rqchart_core::internal::plan::LeaveOut as _;
 use rqchart_core::plan::{Action, Condition, ObjectRef, Plan, Sources};
 use rqchart_core::release::KubeVersion;
 

@@ -1,7 +1,6 @@
 //! The rules for an application that another tool has rendered. That tool can fail, and it can render other objects each time.
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::Hook;
 use rqchart::internal::plan::has_regenerated_value;
 

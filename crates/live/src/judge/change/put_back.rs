@@ -3,12 +3,10 @@
 //! The pods have run with these manifests. So it needs no backup, no canary and no healthy cluster.
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::plan::inventory::is_claim_of;
 use rqchart::internal::plan::plan_direct;
 use rqchart::internal::views::{ObjectExt as _, data_claim_name};
 use rqchart_core::internal::ChangedField;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{ConsequenceKind, Fate, ObjectChange, Plan, PlanVerdict};
 use rqchart_core::release::KubeVersion;
 

@@ -8,7 +8,6 @@ use rqchart::Manifest;
 use rqchart::internal::plan::plan_direct;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::ClaimField;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Fate, ObjectChange};
 
 use super::differences::change_of;

@@ -3,8 +3,6 @@
 use rqchart::Manifest;
 use rqchart::internal::parts::ApplicationChange;
 use rqchart::internal::plan::differences;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
-use rqchart_core::internal::plan::WaitForWorkloads as _;
 use rqchart_core::plan::{Action, Condition, Fate, ObjectRef, Step};
 
 use super::application::awaited;

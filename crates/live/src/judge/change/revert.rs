@@ -2,9 +2,6 @@
 
 use rqchart::Manifest;
 use rqchart::internal::parts::{ApplicationChange, Parts};
-use rqchart_core::internal::plan::AddRollout as _;
-use rqchart_core::internal::plan::LeaveOut as _;
-use rqchart_core::internal::plan::WaitForWorkloads as _;
 use rqchart_core::plan::{Action, Condition, ConsequenceKind, ObjectChange, ObjectRef, Plan, Step};
 use rqchart_core::release::KubeVersion;
 

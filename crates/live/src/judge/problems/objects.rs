@@ -2,11 +2,9 @@
 
 use rqchart::Manifest;
 use rqchart::internal::generated_secrets::{self, GENERATED_FOR};
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{ObjectRole, Roles};
 use rqchart::internal::plan::differences;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart_core::internal::plan::FieldChangeExt as _;
 use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::internal::plan::quoted;
 use serde_json::{Map, Value, json};

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::plan::unready_reason;
 use rqchart::internal::views::{ClaimView, ContainerView, DATA_VOLUME, ObjectExt as _, millis};
 use rqchart_core::internal::LARGE_STACKS;

@@ -11,7 +11,6 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{Hook, Parts};
 use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::internal::topology;

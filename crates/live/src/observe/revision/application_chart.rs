@@ -2,7 +2,6 @@
 
 use rqchart::Manifest;
 use rqchart::internal::APPLICATION_FOLDER;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::is_workload;
 use rqchart::internal::views::ObjectExt as _;
 

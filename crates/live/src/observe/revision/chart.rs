@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use rqchart::Chart;
-use rqchart::internal::chart::{ChartExt as _, embedded_files};
+use rqchart::internal::chart::embedded_files;
 use rqchart_core::internal::diagnostic::{pointer, pointer_keys};
 use serde_json::Value;
 

@@ -32,7 +32,8 @@ impl Revision {
     }
 
     /// Whether a history begins with an install, and no run has succeeded yet.
-    pub(crate) fn is_first_install(history: &[Self]) -> bool {
+    #[doc(hidden)]
+    pub fn is_first_install(history: &[Self]) -> bool {
         began_with_install(history) && recent_failures(history).count() == runs(history).count()
     }
 }

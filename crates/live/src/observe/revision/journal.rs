@@ -4,7 +4,6 @@ use std::path::PathBuf;
 
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart_core::plan::{Action, ObjectRef, Step};
 use serde_json::Value;
 

@@ -25,6 +25,11 @@ use super::{Presets, Revision};
 use crate::connect::kubernetes::manifest;
 use application::HookProgress;
 
+/// Whether [`migrate`] reads the revisions before this one.
+pub(super) fn needs_earlier(stored: &StoredRevision) -> bool {
+    stored.application.is_none()
+}
+
 /// Migrates a revision. `earlier` are the migrated revisions before it, the oldest first.
 pub(super) fn migrate(mut stored: StoredRevision, earlier: &[Revision]) -> Revision {
     let has_application_record = stored.application.is_some();

@@ -1,7 +1,6 @@
 //! The rule for going back: to the last version of the application that has worked before the newest attempt to change it.
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 
 use super::application::checksum;
 use super::versions::{Readiness, VersionRecord, Versions};
@@ -79,7 +78,8 @@ fn has_applied_own_version(revision: &Revision) -> bool {
 
 impl Revision {
     /// Returns for each revision of a history what has become of its application. `None` if it has none.
-    pub(crate) fn version_records(history: &[Self]) -> Vec<Option<VersionRecord>> {
+    #[doc(hidden)]
+    pub fn version_records(history: &[Self]) -> Vec<Option<VersionRecord>> {
         let mut versions = Versions::default();
         for revision in history {
             versions.add(&revision.application.versions, |_| true);

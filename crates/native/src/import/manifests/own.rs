@@ -10,7 +10,6 @@ use serde_json::{Value, json};
 
 use super::draft::{Draft, Source, except};
 use super::{Imported, access, backups, monitoring, network, patches, pause, pods, shorten};
-use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt as _, items};
 use crate::releases::cluster_env::ClusterEnv;
 use crate::releases::roles::Roles;

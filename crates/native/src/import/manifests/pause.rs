@@ -2,7 +2,6 @@
 
 use super::draft::{Draft, Source, except};
 use crate::generated_secrets;
-use crate::objects::ManifestExt as _;
 use crate::objects::PAUSED;
 use crate::releases::cluster_env::ClusterEnv;
 

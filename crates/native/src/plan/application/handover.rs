@@ -8,7 +8,6 @@ use serde_json::{Value, json};
 
 use super::{ApplicationChange, find, selects};
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
 use crate::objects::{keeps_running, with_object};
 use crate::releases::parts::Parts;

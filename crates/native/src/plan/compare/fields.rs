@@ -3,9 +3,7 @@
 use std::collections::HashMap;
 
 use rqchart_core::internal::ChangedField;
-use rqchart_core::internal::plan::FieldChangeExt as _;
 use rqchart_core::internal::plan::HasKind as _;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Fate, FieldChange, ObjectChange};
 use rqchart_core::release::KubeVersion;
 use serde_json::{Map, Value};
@@ -14,7 +12,6 @@ pub(crate) use super::display::field_path;
 use super::display::{abridged, is_built_in_file, shortened};
 use super::immutable;
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::hook::Hook;
 use crate::objects::views::millis;
 use crate::objects::{as_text, by_identity};

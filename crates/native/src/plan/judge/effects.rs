@@ -18,7 +18,6 @@ mod table;
 use std::collections::HashSet;
 
 use rqchart_core::internal::plan::HasKind as _;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::internal::plan::{Concern, ConsequenceKind, Hazard, Remedy};
 use serde_json::Value;
 

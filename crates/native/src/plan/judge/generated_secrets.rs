@@ -1,10 +1,8 @@
 //! Finds Secrets that lose a generated key or password, because their chart has made another one.
 
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::internal::plan::{Concern, ConsequenceKind, Fate, Remedy, quoted};
 
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::by_identity;
 use crate::objects::views::ObjectExt as _;
 use crate::plan::compare::Changes;

@@ -5,7 +5,6 @@
 use std::cell::LazyCell;
 use std::collections::HashSet;
 
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::internal::plan::{Fate, Hazard};
 
 use crate::Manifest;

@@ -7,7 +7,6 @@ use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::internal::plan::{Concern, ConsequenceKind, Remedy};
 
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::plan::compare::Changes;
 use crate::render::check::{MaskedFinding, check_objects};
 

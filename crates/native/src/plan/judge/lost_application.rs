@@ -7,7 +7,6 @@ use rqchart_core::internal::plan::{Concern, ConsequenceKind, Fate};
 
 use super::pruning::to_confirm;
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::plan::compare::Changes;
 use crate::releases::roles::ObjectRole;
 

@@ -1,10 +1,8 @@
 //! Judges removed objects as Argo CD, Flux and Helm treat them: they delete what is no longer rendered.
 
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::internal::plan::{Concern, ConsequenceKind, Fate, Remedy};
 
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::pattern::matches;
 use crate::objects::views::ObjectExt as _;
 use crate::plan::compare::Changes;

@@ -2,13 +2,11 @@
 
 use std::collections::HashMap;
 
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::internal::plan::{Concern, Context, Fate, ObjectChange, Set, SetRole, State};
 
 use super::Judgement;
 use super::left_claims::{self, DeletedRelease};
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::ObjectExt as _;
 use crate::objects::{Identity, by_identity};
 use crate::plan::compare::Changes;

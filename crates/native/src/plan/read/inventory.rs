@@ -14,7 +14,6 @@ use serde_json::Value;
 use super::normalize::{claim_prefixes, split_ordinal};
 use super::owners::{gitops, has_helm_mark, was_applied_by_tool};
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::ObjectExt as _;
 use crate::objects::{APPLICATION_LABEL, Identity};
 use crate::releases::rendered_release::RenderedRelease;

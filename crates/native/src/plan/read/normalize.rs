@@ -15,7 +15,7 @@ use super::owners::has_helm_mark;
 use crate::Manifest;
 use crate::objects::hook::Hook;
 use crate::objects::views::{ObjectExt, ObjectView, StatefulSetView};
-use crate::objects::{ManifestExt as _, by_identity, with_object};
+use crate::objects::{by_identity, with_object};
 use crate::releases::running::is_database;
 
 /// Annotations that kubectl, controllers and `rqchart apply` write.

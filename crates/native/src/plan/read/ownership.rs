@@ -16,7 +16,6 @@ use rqchart_core::plan::ObjectRef;
 use super::left_claims::has_note;
 use super::normalize::split_ordinal;
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 pub use crate::objects::is_same;
 use crate::objects::views::ObjectExt as _;
 use crate::releases::running::is_database;

@@ -10,7 +10,6 @@ use rqchart_core::internal::plan::HasKind as _;
 use super::names::FIXED_NAMES;
 use super::services;
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt as _, PodView, list};
 use crate::objects::{named_objects, used_objects};
 use crate::releases::database_workloads::{PODS_OF, database_workload};

@@ -13,7 +13,6 @@ use super::finished::{Finished, by_namespace};
 use super::outside::{Outside, TargetCluster};
 use super::{Operation, hooks, images, issuers};
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::hook::{Hook, KNOWN_EVENTS};
 use crate::releases::roles::has_hook_annotation;
 

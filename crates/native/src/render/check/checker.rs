@@ -4,13 +4,11 @@ use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 use rqchart_core::diagnostic::{Code, Finding, Severity};
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::plan::ObjectRef;
 
 use super::outside::Outside;
 use crate::findings::with_field;
-use crate::objects::ManifestExt as _;
 use crate::objects::index::Index;
 use crate::objects::workloads::Workloads;
 use crate::objects::{Manifest, are_neighbours, created_secret};

@@ -7,7 +7,6 @@ use serde_json::{Value, json};
 use super::checker::{Checker, ObjectFinding};
 use super::policies::{has_peer, has_port};
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt as _, PodView};
 use crate::objects::{has_host, used_objects};
 use crate::releases::roles::ObjectRole;

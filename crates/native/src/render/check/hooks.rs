@@ -3,7 +3,6 @@
 use std::collections::HashSet;
 
 use rqchart_core::diagnostic::{Code, Finding, Rule};
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::manual::MANUAL;
 use rqchart_core::internal::rules::elsewhere::{HOOK_ANNOTATION, HOOK_IN_OTHER_TOOL};
 

@@ -1,7 +1,7 @@
 //! Checks the images of containers. The API server accepts any text there, and the pods then wait with `InvalidImageName`.
 
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::internal::diagnostic::{Blocker, FindingExt as _};
+use rqchart_core::internal::diagnostic::Blocker;
 use rqchart_core::internal::rules::elsewhere::INVALID_IMAGE;
 
 use crate::Manifest;

@@ -1,7 +1,6 @@
 //! Checks that every object gets, and the choice of further ones by its kind.
 
 use rqchart_core::diagnostic::Code;
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::plan::HasKind as _;
 use rqchart_core::internal::rules::{exposes_database, open_entrance};
 use rqchart_core::internal::schema;
@@ -11,7 +10,6 @@ use serde_json::Value;
 use super::checker::{Checker, ObjectFinding};
 use crate::findings::with_field;
 use crate::objects::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::duplicates::{self, Duplicate};
 use crate::objects::views::{PodView, map};
 use crate::releases::parts::is_hook_among_namesakes;

@@ -6,7 +6,6 @@ use rqchart_core::internal::rules::elsewhere::OLD_CHART;
 use rqchart_core::topology::Topology;
 
 use crate::objects::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt as _, PodView};
 use crate::releases::database_workloads::is_backup_job;
 

@@ -45,7 +45,7 @@ impl<'a> ExternalNames<'a> {
         let backup_claim = &topology.settings.backup.scheduled.volume.existing_claim;
         let mut names = Self(topology.access.existing_secrets().into_iter().collect());
         names.0.extend(backup_claim.iter().map(Text::as_str));
-        topology.foreign_sources(&topology.names).into_iter().for_each(|source| names.collect("", source));
+        topology.foreign_sources().into_iter().for_each(|source| names.collect("", source));
         topology.extra_objects.iter().for_each(|object| names.collect("", object));
         let volumes = topology.voters.pod.volumes.iter().map(|volume| &volume.fields);
         let merges = topology.patches.iter().filter_map(|patch| patch.merge.as_ref());

@@ -3,13 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rqchart_core::diagnostic::Code;
-use rqchart_core::internal::diagnostic::{Blocker, FindingExt as _};
+use rqchart_core::internal::diagnostic::Blocker;
 use rqchart_core::internal::plan::HasKind as _;
 use serde_json::Value;
 
 use super::checker::Checker;
 use super::outside::Outside;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView, has_labels, list, text};
 use crate::objects::{Manifest, needed_by, needed_objects};
 

@@ -8,7 +8,6 @@ use serde_json::Value;
 use super::checker::Checker;
 use super::outside::Outside;
 use crate::objects::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::{ObjectExt as _, list, text};
 
 impl Checker<'_> {

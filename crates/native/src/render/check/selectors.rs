@@ -7,7 +7,6 @@ use serde_json::Value;
 use super::checker::Checker;
 use super::outside::Outside;
 use crate::objects::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::{ContainerView, Labels, ObjectExt as _, PodView, Selector, has_labels, list, map, text};
 use crate::objects::workloads::{ADDED_TO_PODS, pod_labels};
 use crate::releases::roles::ObjectRole;

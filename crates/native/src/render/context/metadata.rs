@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use rqchart_core::internal::topology::{self, Service, Topology, TopologyDetails};
+use rqchart_core::internal::topology::{self, Service, Topology};
 use serde::Serialize;
 
 use super::StringMap;
@@ -98,8 +98,7 @@ pub(super) struct SingletonMeta<'a> {
 impl<'a> SingletonMeta<'a> {
     pub(super) fn new(builder: &MetadataBuilder<'a>) -> Self {
         let names = &builder.topology.names;
-        let TopologyDetails { metadata, ingress, gateway, network_policy, monitoring, backup, .. } =
-            &**builder.topology;
+        let Topology { metadata, ingress, gateway, network_policy, monitoring, backup, .. } = builder.topology;
         let plain_if = |exists: bool, name| exists.then(|| builder.plain(name));
         // These objects have the name of the release.
         let main =

@@ -11,7 +11,6 @@ use rqchart_core::internal::rules::elsewhere::{
 
 use super::tags::{self, PartKind};
 use super::writing::reserved::SHARED_TEMPLATE;
-use crate::chart::ChartExt as _;
 use crate::chart::helm::PIPELINE;
 use crate::chart::{Chart, NamedChart, SUBCHARTS, Unused, condition, embedded_file, released};
 use crate::render::CHART_FILE;

@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 
 use rqchart_core::diagnostic::{Code, Finding, Location};
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::rules::elsewhere::INCLUDE_INDENT;
 
 use super::tags::{self, Part};

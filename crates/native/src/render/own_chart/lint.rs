@@ -19,7 +19,6 @@ use std::sync::Arc;
 
 use rqchart_core::diagnostic::{Code, Finding, Rule, Severity};
 use rqchart_core::internal::CustomSchema;
-use rqchart_core::internal::diagnostic::FindingExt as _;
 
 use super::tags::Part;
 use super::writing::Pass;

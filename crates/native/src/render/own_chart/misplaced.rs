@@ -1,6 +1,5 @@
 //! Finds a chart's own values that are written as in Helm, without the key `custom`.
 
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::diagnostic::{Code, Correction, Finding, dotted};
 use rqchart_core::internal::schema::Reference;
 use rqchart_core::internal::{CUSTOM, CustomSchema};

@@ -1,6 +1,5 @@
 //! Renders `templates/NOTES.txt`. It is text for people, so its values are written as they are, and a mistake in it is only a warning.
 
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::diagnostic::{Code, Finding, printable};
 use rqchart_core::internal::rules::elsewhere::UNUSED_FILE;
 

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use rqchart_core::diagnostic::{Code, Finding};
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::diagnostic::MAX_FINDINGS;
 use rqchart_core::internal::schema;
 

@@ -8,7 +8,6 @@ mod container;
 
 use std::collections::BTreeSet;
 
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::diagnostic::{Code, Finding, Severity, is_within};
 use rqchart_core::settings::{Patch, Text};
 use rqchart_core::topology::Topology;

@@ -1,7 +1,7 @@
 //! The files of an exported site: those of the page, with the chart's package, name and description.
 
 use rqchart::Chart;
-use rqchart::internal::chart::{ChartDefaults, ChartExt as _};
+use rqchart::internal::chart::ChartDefaults;
 use rqchart::internal::link;
 use rqchart_core::internal::escape_html;
 use serde::{Deserialize, Serialize};

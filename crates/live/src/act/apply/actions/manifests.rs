@@ -7,7 +7,6 @@ use futures_util::future::join_all;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::ownership::Standing;
 use rqchart::internal::parts::Parts;
 use rqchart::internal::plan::LAST_APPLIED;

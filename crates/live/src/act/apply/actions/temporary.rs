@@ -2,7 +2,6 @@
 
 use std::slice;
 
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart_core::plan::ObjectRef;
 
 use crate::act::apply::run::Run;

@@ -5,7 +5,6 @@
 use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::{Namespace, PersistentVolumeClaim, Pod, ServiceAccount};
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::views::{ClaimView, ObjectExt, PodView};
 use rqchart_core::plan::Action;
 use serde_json::{Value, json};

@@ -1,7 +1,6 @@
 //! Checks the nodes of `storage.localVolumes`. Each node has its own folder at that path, so a pod must stay on its node.
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::views::ObjectExt as _;
 
 use super::Report;

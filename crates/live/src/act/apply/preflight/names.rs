@@ -2,7 +2,6 @@
 
 use k8s_openapi::api::core::v1::PersistentVolume;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::ownership::{OWNER, Standing};
 use rqchart::internal::views::{ObjectExt as _, has_labels};
 use rqchart_core::internal::plan::HasKind as _;

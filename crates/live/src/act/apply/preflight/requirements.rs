@@ -2,7 +2,6 @@
 
 use futures_util::future::join_all;
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{Hook, Parts, is_workload, uses};
 use rqchart::internal::plan::inventory::api_version;
 use rqchart::internal::requirements::{self, Requirement};

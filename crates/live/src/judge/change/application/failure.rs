@@ -1,7 +1,6 @@
 //! Decides what follows when a step of the application has failed: a revert, or advice.
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::{Parts, PasswordChange, uses};
 use rqchart::internal::plan::differences;
 use rqchart_core::internal::plan::HasKind as _;

@@ -3,7 +3,6 @@
 use rqchart::internal::parts::Parts;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::ChangedField;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Fate, Plan};
 
 use super::awaited;

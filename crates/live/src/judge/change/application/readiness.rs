@@ -1,12 +1,10 @@
 //! Decides what a run records about the versions of the application before its first step.
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::Parts;
 use rqchart::internal::plan::differences;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::ChangedField;
-use rqchart_core::internal::plan::ObjectChangeExt as _;
 use rqchart_core::plan::{Fate, ObjectChange};
 
 use crate::judge::change::Request;

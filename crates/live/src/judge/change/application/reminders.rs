@@ -1,7 +1,6 @@
 //! Finds why an application may not serve although it has gone back.
 
 use rqchart::Manifest;
-use rqchart::internal::objects::ManifestExt as _;
 use rqchart::internal::parts::Parts;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::plan::HasKind as _;

@@ -6,8 +6,7 @@ use std::collections::BTreeMap;
 use std::ops::Not;
 use std::path::PathBuf;
 
-use rqchart_core::internal::{Storable, StoredAction, StoredRef};
-use serde::{Deserialize, Serialize};
+use rqchart_core::internal::{Storable, StoredAction, StoredRef, stored_as};
 use serde_json::Value;
 
 use crate::observe::revision::application::{ApplicationRecord, Applied, Event, HookRecord, HookState, KeptSize};
@@ -16,67 +15,47 @@ use crate::observe::revision::journal::{FirstBackup, LeftOut, Task};
 use crate::observe::revision::versions::{Readiness, VersionRecord, Versions};
 use crate::observe::revision::{Inherited, RevisionStatus};
 
-/// Defines the stored form of each struct, and implements [`Storable`]. `[omit TEST]` leaves a key out if it passes the test.
-macro_rules! stored_structs {
-    ($($stored:ident for $type:ident { $($key:literal => $field:ident: $form:ty $([omit $test:literal])?),* $(,)? })*) => {$(
-        #[derive(Debug, Serialize, Deserialize)]
-        pub struct $stored {
-            $(#[serde(rename = $key $(, default, skip_serializing_if = $test)?)] $field: $form,)*
-        }
-
-        impl Storable for $type {
-            type Stored = $stored;
-
-            fn store(&self) -> $stored {
-                $stored { $($field: self.$field.store(),)* }
-            }
-
-            fn load(stored: $stored) -> Self {
-                Self { $($field: Storable::load(stored.$field),)* }
-            }
-        }
-    )*};
+stored_as! {
+    struct StoredTask for Task {
+        "text" => text: String,
+        "actions" => actions: Vec<StoredAction>,
+    }
 }
 
-/// Does the same for enums without fields.
-macro_rules! stored_enums {
-    ($($stored:ident for $type:ident { $($name:literal => $variant:ident),* $(,)? })*) => {$(
-        #[derive(Debug, Serialize, Deserialize)]
-        pub enum $stored {
-            $(#[serde(rename = $name)] $variant,)*
-        }
-
-        impl Storable for $type {
-            type Stored = $stored;
-
-            fn store(&self) -> $stored {
-                match self { $(Self::$variant => $stored::$variant,)* }
-            }
-
-            fn load(stored: $stored) -> Self {
-                match stored { $($stored::$variant => Self::$variant,)* }
-            }
-        }
-    )*};
+stored_as! {
+    struct StoredLeftOut for LeftOut {
+        "object" => object: StoredRef,
+        "reason" => reason: String,
+    }
 }
 
-stored_structs! {
-    StoredTask for Task { "text" => text: String, "actions" => actions: Vec<StoredAction> }
-    StoredLeftOut for LeftOut { "object" => object: StoredRef, "reason" => reason: String }
-    StoredFirstBackup for FirstBackup {
+stored_as! {
+    struct StoredFirstBackup for FirstBackup {
         "name" => name: String,
         "isLoaded" => is_loaded: bool,
         "isDone" => is_done: bool [omit "Not::not"],
     }
-    StoredChart for OwnChart {
+}
+
+stored_as! {
+    struct StoredChart for OwnChart {
         "name" => name: String,
         "version" => version: String,
         "files" => files: BTreeMap<String, String>,
         "defaults" => defaults: Vec<String>,
         "source" => source: Option<String> [omit "Option::is_none"],
     }
-    StoredInherited for Inherited { "namespace" => namespace: String, "left" => left: Vec<Value> }
-    StoredApplication for ApplicationRecord {
+}
+
+stored_as! {
+    struct StoredInherited for Inherited {
+        "namespace" => namespace: String,
+        "left" => left: Vec<Value>,
+    }
+}
+
+stored_as! {
+    struct StoredApplication for ApplicationRecord {
         "applied" => applied: StoredApplied,
         "next" => next: Option<StoredApplied> [omit "Option::is_none"],
         "hooks" => hooks: Vec<StoredHook> [omit "Vec::is_empty"],
@@ -89,27 +68,50 @@ stored_structs! {
         "keptSizes" => kept_sizes: Vec<StoredSize> [omit "Vec::is_empty"],
         "mainChart" => main_chart: Option<String> [omit "Option::is_none"],
     }
-    StoredApplied for Applied {
+}
+
+stored_as! {
+    struct StoredApplied for Applied {
         "revision" => revision: Option<u32>,
         "checksum" => checksum: String,
         "due" => due: Vec<StoredEvent>,
     }
-    StoredHook for HookRecord { "event" => event: StoredEvent, "hook" => hook: StoredRef, "state" => state: StoredHookState }
-    StoredVersion for VersionRecord {
+}
+
+stored_as! {
+    struct StoredHook for HookRecord {
+        "event" => event: StoredEvent,
+        "hook" => hook: StoredRef,
+        "state" => state: StoredHookState,
+    }
+}
+
+stored_as! {
+    struct StoredVersion for VersionRecord {
         "wasReady" => readiness: Option<bool> [omit "Option::is_none"],
         "isGivenUp" => is_given_up: bool [omit "Not::not"],
     }
-    StoredSize for KeptSize { "object" => object: StoredRef, "earlier" => earlier: Value, "present" => present: Value }
 }
 
-stored_enums! {
-    StoredStatus for RevisionStatus {
+stored_as! {
+    struct StoredSize for KeptSize {
+        "object" => object: StoredRef,
+        "earlier" => earlier: Value,
+        "present" => present: Value,
+    }
+}
+
+stored_as! {
+    enum StoredStatus for RevisionStatus {
         "unfinished" => Unfinished,
         "succeeded" => Succeeded,
         "reverted" => Reverted,
         "failed" => Failed,
     }
-    StoredEvent for Event {
+}
+
+stored_as! {
+    enum StoredEvent for Event {
         "pre-install" => PreInstall,
         "pre-upgrade" => PreUpgrade,
         "pre-rollback" => PreRollback,
@@ -117,7 +119,10 @@ stored_enums! {
         "post-upgrade" => PostUpgrade,
         "post-rollback" => PostRollback,
     }
-    StoredHookState for HookState {
+}
+
+stored_as! {
+    enum StoredHookState for HookState {
         "due" => Due,
         "starting" => Starting,
         "started" => Started,

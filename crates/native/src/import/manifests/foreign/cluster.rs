@@ -6,7 +6,6 @@ use serde_json::Value;
 
 use super::disk::Disk;
 use crate::import::rename_data_volume;
-use crate::objects::ManifestExt as _;
 use crate::objects::command_line::CommandLine;
 use crate::objects::used_objects;
 use crate::objects::views::{ObjectExt as _, Selector, has_labels, map};

@@ -3,7 +3,6 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
-use rqchart_core::internal::plan::FieldChangeExt as _;
 use rqchart_core::internal::{ChangedField, ClaimField};
 
 use super::claims::is_smaller;

@@ -9,7 +9,6 @@ use serde_json::Value;
 use super::sets::helper;
 use super::{Effect, Field, flags, harmless_if};
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView, VariableView};
 use crate::uploads::UploadConfig;
 

@@ -10,7 +10,6 @@ use serde_json::Value;
 
 use super::{Effect, Field, harmless_if, pods, rule, unprotected};
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
 
 fn is_readers(field: &Field<'_>, set: &Manifest) -> bool {

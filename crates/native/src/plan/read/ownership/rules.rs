@@ -8,7 +8,6 @@ use super::database::Database;
 use super::{Neighbour, OWNER, Ownership, REVISION_OF, Standing, is_same, tool};
 use crate::Manifest;
 use crate::generated_secrets::GENERATED_FOR;
-use crate::objects::ManifestExt as _;
 use crate::objects::used_objects;
 use crate::objects::views::ObjectExt as _;
 use crate::plan::read::inventory::{is_claim_of, ownership, was_applied_by_rqchart};

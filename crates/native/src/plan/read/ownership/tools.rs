@@ -4,7 +4,6 @@ use rqchart_core::internal::plan::GitOps;
 
 use super::{OWNER, Ownership, Standing, is_same};
 use crate::Manifest;
-use crate::objects::ManifestExt as _;
 use crate::objects::views::ObjectExt as _;
 use crate::plan::read::owners::{gitops, has_helm_mark};
 use crate::releases::roles::{ObjectRole, Roles};

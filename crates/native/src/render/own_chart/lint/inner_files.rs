@@ -19,7 +19,6 @@ use serde_json::{Map, Value};
 
 use super::entries::decode;
 use super::{MAX_FINDINGS, Remark, own_pass};
-use crate::chart::ChartExt as _;
 use crate::render::Job;
 use crate::render::own_chart::writing::placeholders::{Purpose, Recording};
 use crate::render::own_chart::writing::rewrite::Rewriting;

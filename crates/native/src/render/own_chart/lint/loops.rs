@@ -5,7 +5,6 @@ use rqchart_core::internal::rules::elsewhere::SET_IN_LOOP;
 
 use super::{MAX_FINDINGS, warning};
 use crate::Chart;
-use crate::chart::ChartExt as _;
 use crate::render::own_chart::tags::{Part, PartKind};
 use crate::render::own_chart::writing::hint_for_set_in_loop;
 use crate::render::own_chart::writing::names::{Binding, Names};

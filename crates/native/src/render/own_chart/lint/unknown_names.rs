@@ -10,8 +10,6 @@ use serde_json::Value;
 use tera::value::Map;
 
 use super::{MAX_FINDINGS, warning};
-use crate::chart::ChartExt as _;
-use crate::chart::ChartSchemaExt as _;
 use crate::chart::condition;
 use crate::render::Job;
 use crate::render::own_chart::tags::{Part, PartKind};

@@ -3,7 +3,6 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::diagnostic::{Code, Finding, Location, Rule, dotted, pointer_keys};
 use rqchart_core::internal::rules::elsewhere::{DROPPED_KEY, LOST_DIGITS, REMOVED_DEFAULTS};
 use rqchart_core::internal::{CUSTOM, CustomSchema};
@@ -11,7 +10,6 @@ use serde_json::Value;
 
 use super::MAX_FINDINGS;
 use crate::Chart;
-use crate::chart::ChartExt as _;
 use crate::render::own_chart::custom::visit;
 use crate::render::own_chart::writing::names::Names;
 use crate::values::Merged;

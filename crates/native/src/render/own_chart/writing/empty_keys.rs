@@ -9,7 +9,6 @@ use rqchart_core::internal::CUSTOM;
 use serde_json::Value;
 
 use crate::Chart;
-use crate::chart::ChartSchemaExt as _;
 
 #[derive(Clone)]
 pub(super) struct EmptyKeys {

@@ -4,7 +4,6 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use rqchart_core::internal::diagnostic::FindingExt as _;
 use rqchart_core::internal::diagnostic::{Code, Finding, pointer, printable};
 use rqchart_core::internal::rules::elsewhere::INVALID_FILE;
 use rqchart_yaml::scanner;
