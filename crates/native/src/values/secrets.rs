@@ -212,7 +212,11 @@ pub(crate) fn contains_secret(text: &str) -> bool {
         let mut names = names.split('=').filter_map(|name| name.rsplit(['/', '"', '\'', ':']).next());
         !value.is_empty() && !value.starts_with('$') && names.any(is_secret_name)
     };
-    has_plain_secret(text) || text.split(|c: char| c.is_whitespace() || ";&?,".contains(c)).any(is_secret)
+    // Plans search whole scripts, in which few lines have a pair.
+    let lines = text.lines().filter(|line| line.contains('='));
+    let mut words =
+        lines.flat_map(|line| line.split(|c: char| c.is_whitespace() || matches!(c, ';' | '&' | '?' | ',')));
+    has_plain_secret(text) || words.any(is_secret)
 }
 
 /// Whether the address of a chart has a user or a token before its host. The `@` before a digest doesn't count.

@@ -116,14 +116,17 @@ pub trait ObjectExt<'a>: Copy {
     /// Returns the content of a key in a Secret or a ConfigMap. `None` if the key is missing, or its Base64 is broken.
     ///
     /// As in Kubernetes, `stringData` outranks `data`, and line breaks in Base64 don't count.
+    #[expect(clippy::collapsible_str_replace, reason = "revisions are large, and read often")]
     fn data_entry(self, key: &str) -> Option<Vec<u8>> {
         let object = self.json();
         let (plain, encoded) =
             if object["kind"] == "ConfigMap" { ("data", "binaryData") } else { ("stringData", "data") };
-        match object[plain][key].as_str() {
-            Some(text) => Some(text.into()),
-            None => BASE64_STANDARD_NO_PAD.decode(object[encoded][key].as_str()?.replace(['=', '\n', '\r'], "")).ok(),
+        if let Some(text) = object[plain][key].as_str() {
+            return Some(text.into());
         }
+        // Kubernetes ignores line breaks. A search for one character is much faster than one for either.
+        let text = object[encoded][key].as_str()?.replace('\n', "").replace('\r', "");
+        BASE64_STANDARD_NO_PAD.decode(text.trim_end_matches('=')).ok()
     }
 
     fn as_pod(self) -> PodView<'a> {
