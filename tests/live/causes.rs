@@ -51,9 +51,19 @@ pub fn deep_sql_works(release: &Release) -> Outcome {
     release.expect("rqchart status | grep stack-overflow", 1, &[]).map(drop)
 }
 
-/// The write is in the Raft log, so it ends the pods at each start.
+/// Restarts the pods with a main thread whose stack is as small as that of the others, until all stacks are enlarged.
+/// Otherwise a pod would survive a deep write whenever Go happens to run it on that thread.
+fn shrink_main_stack(release: &Release) -> Outcome {
+    let script = release.ok(r"kubectl get configmap rqdb-scripts -o jsonpath='{.data.start\.sh}'")?;
+    let script = format!("[ \"$RQCHART_THREAD_STACKS\" = large ] || ulimit -s 128\n{script}");
+    let patch = json!({ "kind": "ConfigMap", "name": "rqdb-scripts", "merge": { "data": { "start.sh": script } } });
+    fs::write(release.path("stack.json"), json!({ "patches": [patch], "revision": "a" }).to_string())?;
+    release.ok(&format!("{APPLY} -f stack.json")).map(drop)
+}
+
+/// The write is in the Raft log, so it crashes the pods at each start.
 pub fn deep_write(release: &Release) -> Outcome {
-    release.ok(APPLY)?;
+    shrink_main_stack(release)?;
     let insert = format!("INSERT INTO t {}", select_of(300));
     release.expect(&format!("rqchart shell --strict -c '{insert}'"), 2, &["can crash rqlited"])?;
     crash(release, "/db/execute", &insert)?;

@@ -145,8 +145,7 @@ pub fn silence(release: &Release) -> Outcome {
 
     // The write runs until the pod is deleted.
     let endless = &format!("{ENDLESS} INSERT INTO t SELECT i, i FROM n WHERE i < 0");
-    let client = release.client()?;
-    client.send(client.service()?, "/db/execute?queue", endless).ok();
+    release.client()?.enqueue(release.working_service()?, endless)?;
     release.wait_for("rqchart status", 1, &["error[busy]", "rqdb-0 leads"])?;
     release.expect("rqchart status | grep quorum-lost", 1, &[])?;
     release.expect("rqchart recover --yes --timeout 1", 2, &["it is busy"])?;

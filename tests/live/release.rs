@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::io::{BufRead as _, BufReader};
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::thread::sleep;
@@ -99,13 +100,18 @@ impl Release {
         Ok(client)
     }
 
-    /// Runs a statement once, as soon as the Service leads to a pod that knows a leader.
-    pub fn execute(&self, statement: &str) -> Outcome {
+    /// Returns the address of the Service, as soon as it leads to a pod that knows a leader.
+    pub fn working_service(&self) -> Outcome<SocketAddr> {
         let client = self.client()?;
         let service = client.service()?;
         let ask = |_| client.send(service, "/db/query?level=strong", "SELECT 1").map(drop);
         eventually(LIMIT, || (0..5).try_for_each(ask))?;
-        client.send(service, "/db/execute", statement).map(drop)
+        Ok(service)
+    }
+
+    /// Runs a statement once.
+    pub fn execute(&self, statement: &str) -> Outcome {
+        self.client()?.send(self.working_service()?, "/db/execute", statement).map(drop)
     }
 
     /// Checks that all Ready nodes have the same rows in `t`, and their number, without the program's help.

@@ -215,7 +215,7 @@ fn send_text(cluster: &dyn Cluster, ordinal: u32, request: &Request<'_>) -> Outc
     body(cluster.http(ordinal, request)?)
 }
 
-fn body(response: Response) -> Outcome<String> {
+pub(crate) fn body(response: Response) -> Outcome<String> {
     if response.status != 200 {
         return Err(Failure::new(format!("{}: {}", response.status, response.body.trim())));
     }

@@ -128,6 +128,14 @@ impl<'a> Client<'a> {
         Ok(rqlite::results(response)?[0].take())
     }
 
+    /// Puts a statement into the queue of a node, and doesn't wait for its result.
+    pub fn enqueue(&self, to: SocketAddr, statement: &str) -> Outcome {
+        let body = json!([statement]).to_string();
+        let request = Request::post("/db/execute?queue", &body, self.timeout);
+        let answer = rqlite::body(self.http.send(to, &request)?)?;
+        if answer.contains("sequence_number") { Ok(()) } else { Err(Failure::new(answer)) }
+    }
+
     /// Runs a statement that must change one row.
     fn change_row(&self, connection: &mut KeptConnection, to: SocketAddr, statement: &str) -> Outcome {
         let body = json!([statement]).to_string();
