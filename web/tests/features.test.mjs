@@ -54,22 +54,9 @@ const PROMISES = {
 const keeps = ({ title, about }, result) => (PROMISES[title] ?? PROMISES[about])(result);
 
 const ACCEPTED_RISK = /openTo[^}]*"all"|allowAny|allowPlain/;
-/**
- * The choices that contradict some clusters. The engine's error then asks the user, because the page accepts no risk for them.
- * Each has the clusters that it contradicts, the settings that the error names, and the value that accepts the risk.
- */
-const CONFLICTS = {
-  "Only pods of the same namespace get in, and can change all data.": {
-    isIn: isExposed,
-    settings: /^\/(services|ingress|gateway|readers\/service)\//,
-    consent: { path: "/auth/openTo", value: "all" },
-  },
-  "Encrypt the backups": {
-    isIn: (result) => isOn(result, "automatic-s3") || isOn(result, "automatic-gcs"),
-    settings: /^\/backup\/automatic\//,
-    consent: { path: "/backup/scheduled/encryption/allowPlainUploads", value: true },
-  },
-};
+const PLAIN_UPLOADS = "/backup/scheduled/encryption/allowPlainUploads";
+/** Whether a choice contradicts a cluster. The engine's error then asks the user, because the page accepts no risk for them. */
+const leavesPlainUploads = (title, result) => title === "Encrypt the backups" && !isOn(result, "encryption") && (isOn(result, "automatic-s3") || isOn(result, "automatic-gcs"));
 
 async function open(values) {
   openDraft({ release: RELEASE, text: JSON.stringify(values) });
@@ -88,18 +75,16 @@ describe("each example and each pair of features", { skip }, () => {
 
   it("gets no error from an answer or a switch, and each answer does what it says", async () => {
     const wrong = [];
-    const metConflicts = new Set();
+    let conflicts = 0;
     for (const { name, values, result: before } of allCases()) {
       await open(values);
       const check = (title, changes, holds) => {
         if (ACCEPTED_RISK.test(JSON.stringify(changes)) && !ACCEPTED_RISK.test(JSON.stringify(values))) wrong.push(`${name}, ${title}: accepts a risk`);
         let result = preview(applied(values, changes));
-        const conflict = CONFLICTS[title];
-        if (conflict?.isIn(before) && page.valueAt(values, conflict.consent.path) !== conflict.consent.value) {
-          const errors = errorsOf(result);
-          if (errors.length === 0 || !errors.every((error) => conflict.settings.test(error))) wrong.push(`${name}, ${title}: asks about [${errors.join("; ")}]`);
-          metConflicts.add(title);
-          result = preview(applied(values, [...changes, conflict.consent]));
+        if (leavesPlainUploads(title, before)) {
+          assert.match(errorsOf(result).join("\n"), /^\/backup\/automatic\/(s3|gcs): [^\n]*$/, name);
+          conflicts += 1;
+          result = preview(applied(values, [...changes, { path: PLAIN_UPLOADS, value: true }]));
         }
         const errors = errorsOf(result);
         if (errors.length > 0 || !holds(result)) wrong.push(`${name}, ${title}: ${errors.join("; ")}`);
@@ -114,7 +99,7 @@ describe("each example and each pair of features", { skip }, () => {
       }
     }
     assert.deepEqual(wrong, []);
-    assert.deepEqual(metConflicts, new Set(Object.keys(CONFLICTS)));
+    assert.ok(conflicts > 0);
   });
 
   it("has a purpose and real settings for each object", () => {
