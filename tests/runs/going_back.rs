@@ -3,6 +3,7 @@
 use std::error::Error as _;
 
 use rqchart_live::ReleaseState::{HalfChanged, Reverted, Unchanged};
+use rqchart_tests::sample::sample;
 use serde_json::json;
 
 use crate::application::with_application;
@@ -21,13 +22,13 @@ async fn play(server: &Server, person: &Person, lines: &[&str]) -> String {
 
 #[test]
 fn the_rule_names_the_last_version_that_has_worked() {
-    for (lines, expected) in [
+    for (lines, expected) in sample([
         (&["apply --app 2", "apply --app broken", "apply --app also-broken"][..], "2"),
         (&["apply --app 2 --wait", "apply --app 2 --set revision=a"], "1"),
         (&["apply --app 2", "apply --app broken --atomic"], "2"),
         (&["apply --app 2", "apply --app 3", RULE], "2"),
         (&["apply --app 2 --wait", "rollback", "apply --app broken"], "1"),
-    ] {
+    ]) {
         with_application(async |server, person| {
             play(server, person, lines).await;
             person.ok(RULE).await;

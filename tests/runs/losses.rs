@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use rqchart::values::Layer;
 use rqchart::{Application, Renderer, Target};
 use rqchart_live::Desired;
+use rqchart_tests::sample::{is_quick, sample};
 use serde_json::{Value, json};
 
 use crate::person::{Person, chart, in_namespace};
@@ -87,7 +88,7 @@ fn a_run_without_any_one_key_or_input_is_refused_or_loses_nothing() {
             cases.push((key.clone(), desired(&without(everything(), &key), true, &application)));
         }
         let (mut ids, mut accepted) = (BTreeSet::new(), Vec::new());
-        for (case, desired) in cases.into_iter().filter_map(|(case, desired)| Some((case, desired?))) {
+        for (case, desired) in sample(cases.into_iter().filter_map(|(case, desired)| Some((case, desired?)))) {
             match Box::pin(person.cluster.deploy(&desired, &person.options(""))).await {
                 Ok(_) => accepted.push(case.clone()),
                 Err(error) => ids.extend(error.obstacles().iter().filter(|it| it.can_be_allowed).map(|it| it.id)),
@@ -97,8 +98,10 @@ fn a_run_without_any_one_key_or_input_is_refused_or_loses_nothing() {
         }
         let expected = "application-replaced automatic-backups-removed backup-encryption-removed dropped-chart dropped-manifests \
                         network-policy-removed node-tls-removed scheduled-backups-removed users-removed";
-        assert_eq!(Vec::from_iter(ids).join(" "), expected);
-        assert!(accepted.contains(&"/podLabels".to_owned()), "{accepted:?}");
+        if !is_quick() {
+            assert_eq!(Vec::from_iter(ids).join(" "), expected);
+            assert!(accepted.contains(&"/podLabels".to_owned()), "{accepted:?}");
+        }
     });
 }
 
@@ -106,12 +109,12 @@ fn a_run_without_any_one_key_or_input_is_refused_or_loses_nothing() {
 fn everyday_changes_and_explicit_pauses_need_no_flag() {
     in_namespace(async |server, person| {
         let whole = install(server, person).await;
-        for (pointer, key, value) in [
+        for (pointer, key, value) in sample([
             ("/backup/scheduled", "keep", json!(1)),
             ("/backup/scheduled", "schedule", json!("@weekly")),
             ("/backup", "suspendAutomatic", json!(true)),
             ("", "paused", json!(true)),
-        ] {
+        ]) {
             let mut values = everything();
             values.pointer_mut(pointer).unwrap()[key] = value;
             for desired in [&desired(&values, true, &workloads::objects("1")).unwrap(), &whole] {

@@ -8,6 +8,9 @@ use std::sync::OnceLock;
 
 use crate::sample::{QUICK, is_quick};
 
+/// The profiles that tests run with, and the names of their folders.
+const PROFILES: [(&str, &str); 3] = [("dev", "debug"), ("ci", "ci"), ("release", "release")];
+
 /// Returns the program that an environment variable names. Without the variable, it returns the one that `cargo xtask setup` has
 /// installed, or the first one of this name on PATH. The quick tier finds none, so that it needs nothing but Rust.
 ///
@@ -17,8 +20,7 @@ pub fn find(variable: &str, name: &str) -> Result<PathBuf, String> {
     if is_quick() {
         return Err(format!("${QUICK} is set"));
     }
-    let installed =
-        || Some(build_folder().with_file_name("tools").join("bin").join(name)).filter(|file| file.is_file());
+    let installed = || Some(profile().1.with_file_name("tools").join("bin").join(name)).filter(|file| file.is_file());
     match env::var_os(variable).filter(|path| !path.is_empty()).map(PathBuf::from) {
         Some(path) if path.is_file() => Ok(path),
         Some(path) => Err(format!("${variable} is not a file: {}", path.display())),
@@ -68,22 +70,24 @@ pub fn rqchart_folder() -> &'static Path {
             return std::path::absolute(program).unwrap().with_file_name("");
         }
         let mut build = Command::new(env!("CARGO"));
-        build.args(["build", "--quiet"]);
-        build.args((!cfg!(debug_assertions)).then_some("--release"));
+        build.args(["build", "--quiet", "--profile", profile().0]);
         // Cargo sets these for a test. ring's build script watches them, so all that depends on it would be compiled again.
         let is_about_test = |name: &str| name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_");
         for (name, _) in env::vars_os().filter(|(name, _)| name.to_str().is_some_and(is_about_test)) {
             build.env_remove(name);
         }
         assert!(build.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/..")).status().unwrap().success());
-        build_folder()
+        profile().1
     })
 }
 
-/// Returns the folder of the profile that is tested, such as `target/debug`. The test itself is somewhere below it.
-fn build_folder() -> PathBuf {
-    let (test, profile) = (env::current_exe().unwrap(), if cfg!(debug_assertions) { "debug" } else { "release" });
-    test.ancestors().find(|folder| folder.ends_with(profile)).unwrap().to_owned()
+/// Returns the profile that is tested and its folder, such as `dev` and `target/debug`. The test itself is somewhere below that.
+fn profile() -> (&'static str, PathBuf) {
+    let profile_at = |folder: &Path| {
+        let (name, _) = PROFILES.iter().find(|(_, name)| folder.ends_with(name))?;
+        Some((*name, folder.to_owned()))
+    };
+    env::current_exe().unwrap().ancestors().find_map(profile_at).unwrap()
 }
 
 /// Returns a command that finds `rqchart` on its PATH, and runs in a folder.

@@ -1,11 +1,14 @@
 //! The checks that only read the code: rustfmt, clippy and rustdoc.
 
+pub(crate) mod public_paths;
+
 use std::path::Path;
 
 use crate::command::{command, output, run, run_command};
 
 /// All checks select the same features, so that Cargo checks each dependency once. `--examples` turns on those of the tests.
-const ALL: &str = "--workspace --features rqchart-examples/operator --lib --examples --quiet";
+/// With the profile of the default tier, its tests reuse the macros and build scripts.
+const ALL: &str = "--workspace --features rqchart-examples/operator --lib --examples --profile ci --quiet";
 
 pub(crate) fn format() -> Result<(), String> {
     run("cargo fmt --all --check")

@@ -5,16 +5,19 @@
 mod session;
 mod summary;
 pub(crate) mod systems;
+mod times;
 
 use std::env;
 use std::io::{self, IsTerminal as _};
 
-use crate::command::{Program, build, exists, run, target_dir};
+use crate::command::{exists, run, target_dir};
 use crate::setup::{self, tools};
 use crate::{lint, web};
 use session::Session;
 
 const CARGO_TEST: &str = "cargo test --workspace --no-fail-fast";
+/// The same with optimized libraries, for the default tier and its tests with another API server.
+const OPTIMIZED_TEST: &str = "cargo test --workspace --no-fail-fast --profile ci";
 
 /// Selects the example operator. With `--examples`, dependencies have the features that they have for the tests, as far as possible.
 const OPERATOR: &str = "--workspace --features rqchart-examples/operator --bin operator --examples --quiet";
@@ -95,7 +98,9 @@ fn quick_tier(session: &mut Session) {
 fn lints(session: &mut Session) {
     session.check("the code is formatted", lint::format);
     session.check("clippy finds nothing", lint::clippy);
-    session.check("the libraries' docs have no warnings", lint::docs);
+    if session.check("the libraries' docs have no warnings", lint::docs) {
+        session.check("the libraries have their accepted public paths", lint::public_paths::check);
+    }
 }
 
 /// Runs the command of the quick tier with all cases and programs, and the lints, the page's tests and some drills.
@@ -111,7 +116,7 @@ fn default_tier(session: &mut Session) {
         |session| {
             lints(session);
             // With `--examples`, dependencies have the features that they have for the tests.
-            session.check("the libraries compile", || run("cargo build --workspace --lib --examples"));
+            session.check("the libraries compile", || run("cargo build --workspace --lib --examples --profile ci"));
         },
         |session| {
             if !may_ask {
@@ -120,11 +125,11 @@ fn default_tier(session: &mut Session) {
             has_page = build_page(session);
         },
     );
-    if !session.check("the tests compile", || run(&format!("{CARGO_TEST} --no-run"))) {
+    if !session.check("the tests compile", || run(&format!("{OPTIMIZED_TEST} --no-run"))) {
         return;
     }
     session.side_by_side(
-        |session| _ = session.cargo_test(CARGO_TEST, &[]),
+        |session| _ = session.cargo_test(OPTIMIZED_TEST, &[]),
         |session| {
             if has_page {
                 test_page(session);
@@ -138,7 +143,7 @@ fn default_tier(session: &mut Session) {
 
 fn run_drills(session: &mut Session, names: &[&str]) {
     for name in names {
-        if session.cargo_test(&format!("{CARGO_TEST} --test drills -- --exact {name}"), &[]) == 0 {
+        if session.cargo_test(&format!("{OPTIMIZED_TEST} --test drills -- --exact {name}"), &[]) == 0 {
             session.check(name, || Err("there is no such drill".to_owned()));
         }
     }
@@ -153,7 +158,7 @@ fn api_server(session: &mut Session, version: &str) -> Result<(), String> {
     print_failure(tools::install());
     let (server, kubectl) = (folder.join("kube-apiserver"), folder.join("kubectl"));
     let programs = [("KUBE_APISERVER", server.as_os_str()), ("KUBECTL", kubectl.as_os_str())];
-    session.cargo_test(&format!("{CARGO_TEST} --test render --test tools -- server:: api_server"), &programs);
+    session.cargo_test(&format!("{OPTIMIZED_TEST} --test render --test tools -- server:: api_server"), &programs);
     Ok(())
 }
 
@@ -173,11 +178,9 @@ fn build_page(session: &mut Session) -> bool {
 fn test_page(session: &mut Session) {
     session.check("the engine is within its size limit", || run("node tests/wasm/sizes.mjs"));
     session.check("the page's types fit", || run("npm --prefix web run check"));
-    let compare = |test: &str| {
-        let rqchart = build(Program::Rqchart)?;
-        run(&format!("node tests/wasm/{test}.mjs {}", rqchart.display()))
-    };
+    let rqchart = target_dir().join("ci/rqchart");
+    let compare = |test: &str| run(&format!("node tests/wasm/{test}.mjs {}", rqchart.display()));
     session.check("the engine gives the same bytes as the program", || compare("same_bytes"));
     session.check("it simulates and plans as the program does", || compare("ahead"));
-    session.node_test("npm --prefix web test");
+    session.node_test("npm --prefix web test", &[("RQCHART", rqchart.as_os_str())]);
 }

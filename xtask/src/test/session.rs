@@ -5,13 +5,14 @@
 use std::env;
 use std::ffi::OsStr;
 use std::fs;
-use std::io::{BufRead as _, BufReader};
+use std::io::{self, BufRead as _, BufReader};
 use std::path::PathBuf;
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::thread;
 use std::time::Instant;
 
 use super::summary::Summary;
+use super::times::Times;
 use crate::command::{command, target_dir};
 
 /// The lines after which `cargo test` and `node --test` print the messages of failed tests.
@@ -24,8 +25,7 @@ pub(super) struct Session {
     summary: Summary,
     /// The messages of the failures so far. They are repeated at the end, because a log's reader may get only its last lines.
     failures: Vec<String>,
-    /// The name and the seconds of each step so far.
-    times: Vec<(String, u64)>,
+    times: Times,
     /// Tests whose harness cannot report a skipped test write the reason into this file, one a line.
     reasons: PathBuf,
 }
@@ -33,7 +33,7 @@ pub(super) struct Session {
 impl Session {
     pub(super) fn new(is_strict: bool) -> Self {
         let reasons = target_dir().join("skipped.txt");
-        Self { is_strict, summary: Summary::default(), failures: Vec::new(), times: Vec::new(), reasons }
+        Self { is_strict, summary: Summary::default(), failures: Vec::new(), times: Times::default(), reasons }
     }
 
     /// Runs two parts at the same time, and counts the results of both.
@@ -45,14 +45,14 @@ impl Session {
         });
         self.summary.add(other.summary);
         self.failures.extend(other.failures);
-        self.times.extend(other.times);
+        self.times.add(other.times);
     }
 
     /// Runs a check and counts it as one test. Returns whether it passed.
     pub(super) fn check(&mut self, name: &str, check: impl FnOnce() -> Result<(), String>) -> bool {
         let start = Instant::now();
         let result = check();
-        self.times.push((name.to_owned(), start.elapsed().as_secs()));
+        self.times.add_step(name, start.elapsed());
         match &result {
             Ok(()) => {
                 println!("ok: {name}");
@@ -89,7 +89,7 @@ impl Session {
         if env::var_os("RQCHART_CLUSTER_TESTS").is_none_or(|consent| consent != "1") {
             cargo.env("KUBECONFIG", "/dev/null"); // so that not even `helm template` reads the user's
         }
-        self.read_lines(line, &mut cargo, |summary, line| {
+        self.read_lines(line, cargo, |summary, line| {
             if !summary.read_cargo(line) {
                 println!("{line}");
             }
@@ -101,9 +101,10 @@ impl Session {
     }
 
     /// Runs a command that prints the results of `node --test`. They are printed at its end, so that they don't mix with other output.
-    pub(super) fn node_test(&mut self, line: &str) {
-        let mut output = String::new();
-        self.read_lines(line, &mut command(line), |summary, line| {
+    pub(super) fn node_test(&mut self, line: &str, variables: &[(&str, &OsStr)]) {
+        let (mut node, mut output) = (command(line), String::new());
+        node.envs(variables.iter().copied());
+        self.read_lines(line, node, |summary, line| {
             output.extend([line, "\n"]);
             summary.read_node(line);
         });
@@ -115,10 +116,7 @@ impl Session {
     /// # Errors
     /// When a test failed, or none passed.
     pub(super) fn finish(mut self) -> Result<(), String> {
-        println!();
-        for (name, seconds) in &self.times {
-            println!("{seconds:>5} s  {name}");
-        }
+        print!("\n{}", self.times);
         if !self.failures.is_empty() {
             println!("\n{}", self.failures.join("\n"));
         }
@@ -135,16 +133,20 @@ impl Session {
         }
     }
 
-    /// Runs a test command and reads its standard output. Counts a failure if the command fails without a failed test,
+    /// Runs a test command and reads its output. Counts a failure if the command fails without a failed test,
     /// for example because it doesn't compile.
-    fn read_lines(&mut self, line: &str, command: &mut Command, mut read: impl FnMut(&mut Summary, &str)) {
+    fn read_lines(&mut self, line: &str, mut command: Command, mut read: impl FnMut(&mut Summary, &str)) {
         eprintln!("$ {line}");
         let (start, failed_before) = (Instant::now(), self.summary.failed);
-        let status = command.stdout(Stdio::piped()).spawn().and_then(|mut child| {
-            let output = BufReader::new(child.stdout.take().expect("it is piped"));
+        // Cargo names a test program on standard error, and its result follows on standard output. One pipe keeps that order.
+        let status = io::pipe().and_then(|(output, writer)| {
+            let mut child = command.stdout(writer.try_clone()?).stderr(writer).spawn()?;
+            drop(command); // the output ends only when its copies of the pipe are closed
             let mut is_about_failures = false;
-            for line in output.lines().map_while(Result::ok) {
+            for line in BufReader::new(output).split(b'\n') {
+                let line = String::from_utf8_lossy(&line?).into_owned();
                 read(&mut self.summary, &line);
+                self.times.read(&line);
                 is_about_failures |= FAILURE_HEADINGS.contains(&line.as_str());
                 is_about_failures &= !line.starts_with("test result: ");
                 if is_about_failures {
@@ -153,7 +155,7 @@ impl Session {
             }
             child.wait()
         });
-        self.times.push((line.to_owned(), start.elapsed().as_secs()));
+        self.times.add_step(line, start.elapsed());
         if !status.is_ok_and(|status| status.success()) && self.summary.failed == failed_before {
             self.fail(line, "see its output");
         }
@@ -174,7 +176,7 @@ mod tests {
         let mut session = Session::new(false);
         session.side_by_side(part, part);
         assert_eq!(session.summary.to_string(), "skipped: 2 drills: no rqlited\n2 passed, 2 failed, 2 skipped");
-        assert_eq!(session.times.len(), 4);
+        assert_eq!(session.times.to_string().lines().count(), 4);
         assert_eq!(session.failures, ["FAILED: fails: as it should"; 2]);
     }
 
@@ -185,7 +187,9 @@ mod tests {
         let node = ["✖ c (1ms)", "ℹ fail 1", "✖ failing tests:", "no such button"];
         let mut session = Session::new(false);
         for lines in [&cargo[..], &node, &["running 1 test"]] {
-            session.read_lines("tests", Command::new("printf").arg("%s\\n").args(lines), |_, _| ());
+            let mut printf = Command::new("printf");
+            printf.arg("%s\\n").args(lines);
+            session.read_lines("tests", printf, |_, _| ());
         }
         assert_eq!(session.failures, ["failures:", "left: 1", "✖ failing tests:", "no such button"]);
     }
