@@ -15,7 +15,14 @@ pub const BEHIND_A_PROXY: &str = "{replicas: 1, resources: {limits: {memory: 64M
     patches: [{kind: StatefulSet, json: [{op: add, path: /spec/template/spec/containers/0, value: {
         name: proxy, image: '@IMAGE@', command: [sh, -c, 'trap exit TERM; sleep 9999 & wait'],
         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}}]}]}";
-pub const SMALL_STACKS: &str = "{readers: {replicas: 1}, extraEnv: [{name: RQCHART_THREAD_STACKS, value: small}]}";
+/// While stacks are small, a wrapper also shrinks that of the main thread. Otherwise a pod would survive a deep write whenever Go
+/// happens to run it on that thread.
+pub const SMALL_STACKS: &str = r##"{readers: {replicas: 1},
+    extraEnv: [{name: RQCHART_THREAD_STACKS, value: small}, {name: PATH, value: '/wrap/$(RQCHART_THREAD_STACKS):/usr/bin:/bin'}],
+    extraVolumes: [{name: wrapper, configMap: {name: wrapper, defaultMode: 365}}],
+    extraVolumeMounts: [{name: wrapper, mountPath: /wrap/small}],
+    extraObjects: [{apiVersion: v1, kind: ConfigMap, metadata: {name: wrapper},
+        data: {rqlited: "#!/bin/sh\nulimit -s 128 && exec /bin/rqlited \"$@\"\n"}}]}"##;
 pub const UNSCHEDULABLE_JOB: &str =
     "{replicas: 1, backup: {scheduled: {schedule: '0 0 29 2 *', activeDeadlineSeconds: 60,
     resources: {requests: {cpu: '999'}}}}}";
@@ -51,21 +58,12 @@ pub fn deep_sql_works(release: &Release) -> Outcome {
     release.expect("rqchart status | grep stack-overflow", 1, &[]).map(drop)
 }
 
-/// Restarts the pods with a main thread whose stack is as small as that of the others, until all stacks are enlarged.
-/// Otherwise a pod would survive a deep write whenever Go happens to run it on that thread.
-fn shrink_main_stack(release: &Release) -> Outcome {
-    let script = release.ok(r"kubectl get configmap rqdb-scripts -o jsonpath='{.data.start\.sh}'")?;
-    let script = format!("[ \"$RQCHART_THREAD_STACKS\" = large ] || ulimit -s 128\n{script}");
-    let patch = json!({ "kind": "ConfigMap", "name": "rqdb-scripts", "merge": { "data": { "start.sh": script } } });
-    fs::write(release.path("stack.json"), json!({ "patches": [patch], "revision": "a" }).to_string())?;
-    release.ok(&format!("{APPLY} -f stack.json")).map(drop)
-}
-
 /// The write is in the Raft log, so it crashes the pods at each start.
 pub fn deep_write(release: &Release) -> Outcome {
-    shrink_main_stack(release)?;
+    release.ok(APPLY)?;
     let insert = format!("INSERT INTO t {}", select_of(300));
     release.expect(&format!("rqchart shell --strict -c '{insert}'"), 2, &["can crash rqlited"])?;
+    release.expect("kubectl exec rqdb-0 -- grep stack /proc/1/limits", 0, &["131072"])?;
     crash(release, "/db/execute", &insert)?;
     release.wait_for("rqchart status", 1, &["error[stack-overflow]", "[quorum-lost]"])?;
     enlarge_stacks(release, &release.wait_for_advice("stack-overflow", false)?)
