@@ -1,4 +1,4 @@
-//! The checks that only read the code: rustfmt, clippy and rustdoc.
+//! The checks that only read the code: rustfmt, clippy, rustdoc and the public paths.
 
 pub(crate) mod public_paths;
 

@@ -16,7 +16,7 @@ use crate::{lint, web};
 use session::Session;
 
 const CARGO_TEST: &str = "cargo test --workspace --no-fail-fast";
-/// The same with optimized libraries, for the default tier and its tests with another API server.
+/// The same with optimized code, for the default tier and its tests with another API server.
 const OPTIMIZED_TEST: &str = "cargo test --workspace --no-fail-fast --profile ci";
 
 /// Selects the example operator. With `--examples`, dependencies have the features that they have for the tests, as far as possible.
