@@ -125,6 +125,8 @@ fn default_tier(session: &mut Session) {
             has_page = build_page(session);
         },
     );
+    // Only now, because clippy reads the files of the embedded page.
+    has_page = has_page && session.check("the page is embedded", web::embed);
     if !session.check("the tests compile", || run(&format!("{OPTIMIZED_TEST} --no-run"))) {
         return;
     }

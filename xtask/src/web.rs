@@ -23,7 +23,8 @@ const EMBEDDED: &str = "crates/cli/page";
 pub(crate) fn build() -> Result<(), String> {
     install_packages()?; // first, because compiling takes minutes and is useless without npm
     build_engine()?;
-    build_page()
+    build_page()?;
+    embed()
 }
 
 /// Builds the engine and the page, unless the program already has a page to embed.
@@ -70,8 +71,7 @@ fn write_about() -> Result<(), String> {
 pub(crate) fn build_page() -> Result<(), String> {
     write_about()?;
     install_packages()?;
-    run("npm --prefix web run build")?;
-    embed()
+    run("npm --prefix web run build")
 }
 
 /// Installs the page's npm packages, unless that was done after the last change of their list.
@@ -105,7 +105,7 @@ fn compile(profile: &str) -> Result<String, String> {
 }
 
 /// Copies the page to where the next build of the program embeds it.
-fn embed() -> Result<(), String> {
+pub(crate) fn embed() -> Result<(), String> {
     let embedded = root().join(EMBEDDED);
     for entry in fs::read_dir(&embedded).map_err(|error| format!("{EMBEDDED}: {error}"))?.flatten() {
         let path = entry.path();
